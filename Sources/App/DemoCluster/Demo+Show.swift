@@ -6,7 +6,7 @@ extension Demo {
     mutating func show() throws(DemoError) {
         while !isOver {
             let start = SystemCalls.monotonicSeconds()
-            try noteEnds()
+            try noteExits()
             let next = DemoPoll.picture(plan, table, withServers: servers != nil) { StopSignals.count > 0 }
             if StopSignals.count > 0 { return }
             pending += events.changes(to: next).map(timed)
@@ -42,13 +42,13 @@ extension Demo {
         pending.append(timed("all three agree; the leader's page is \(leader?.url ?? "not known")"))
     }
 
-    private mutating func noteEnds() throws(DemoError) {
+    private mutating func noteExits() throws(DemoError) {
         for ended in table.reap() {
             pending.append(timed("\(ended.name) \(ended.end)"))
             if case .exited(let status) = ended.end, status != 0 { pending += lastWords(ended.name) }
         }
-        let haveAllEnded = plan.members.allSatisfy { table[$0.name]?.pid == nil }
-        guard haveAllEnded, agreedAfter == nil else { return }
+        let haveAllExited = plan.members.allSatisfy { table[$0.name]?.pid == nil }
+        guard haveAllExited, agreedAfter == nil else { return }
         pending = []
         throw .nothingRuns(plan.members.flatMap { lastWords($0.name) })
     }
@@ -116,7 +116,7 @@ extension Demo {
             try table.restart(name)
             pending.append(timed("\(name) is started again"))
         }
-        mendServers()
+        restoreServers()
     }
 
     private mutating func draw(_ next: DemoPicture) {

@@ -56,8 +56,8 @@ extension Demo {
         if servers?.broken != before { orderServers() }
     }
 
-    mutating func mendServers() {
-        guard let event = servers?.mendAll() else { return }
+    mutating func restoreServers() {
+        guard let event = servers?.restoreAll() else { return }
         pending.append(timed(event))
         orderServers()
     }

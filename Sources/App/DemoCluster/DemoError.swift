@@ -24,7 +24,7 @@ enum DemoError: Error, Equatable, CustomStringConvertible {
     }
 }
 
-/// How a process ended.
+/// How a process exited.
 enum ProcessEnd: Equatable, Sendable, CustomStringConvertible {
     case exited(Int32)
     case signalled(Int32)

@@ -24,10 +24,10 @@ struct DemoPicture: Equatable {
     /// The name of the member that passed the leadership check.
     var leader: String? { view?.leader?.member }
 
-    /// The leader's own headline; without a leader, that of the first node that answers.
+    /// The leader's own headline; without a leader, that of the first node that responds.
     var headline: HeadlineDocument? {
-        let answers = nodes.compactMap(\.status)
-        return (answers.first { $0.node.member == leader } ?? answers.first)?.headline
+        let statuses = nodes.compactMap(\.status)
+        return (statuses.first { $0.node.member == leader } ?? statuses.first)?.headline
     }
 
     /// Whether all three nodes follow the leader in its term, and are up in its view.
@@ -74,7 +74,7 @@ enum DemoPoll {
     private static func servers(_ leader: DemoPlan.Member, _ isCancelled: () -> Bool) -> DemoServersPicture? {
         let request = HTTPRequest(endpoint: .loopback(port: leader.webPort), path: "/metrics")
         let outcomes = HTTPFetch.all([request], within: budgetSeconds, isCancelled: isCancelled)
-        guard case .answered(200, let body)? = outcomes.first else { return nil }
+        guard case .responded(200, let body)? = outcomes.first else { return nil }
         return DemoServersPicture(metrics: body)
     }
 }

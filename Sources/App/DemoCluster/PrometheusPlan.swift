@@ -63,7 +63,7 @@ struct PrometheusPlan: Equatable {
         return folders
     }
 
-    /// The first of the folders that holds the bundled `prometheus.yml`.
+    /// The first of the directories that holds the bundled `prometheus.yml`.
     static func home(among folders: [String]) -> String? { folders.first(where: isHome) }
 
     private static func isHome(_ folder: String) -> Bool {

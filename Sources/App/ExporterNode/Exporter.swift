@@ -13,8 +13,8 @@ public enum Exporter {
     /// - Returns: the exit status of the process.
     /// - Throws: the errors that keep the node from starting before the log is set up.
     public static func run(
-        _ read: @escaping @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration
-    ) async throws(ConfigurationMistakes) -> Int32 {
+        _ read: @escaping @Sendable () throws(ConfigurationErrors) -> NodeConfiguration
+    ) async throws(ConfigurationErrors) -> Int32 {
         try checkSystem()
         let startedAt = SystemClock.wall()
         let configuration = try read()
@@ -34,7 +34,7 @@ public enum Exporter {
         } catch {
             let failure = ReportedFailure(error, logger)
             DivergenceMark.leave(after: failure.cause, in: configuration.storagePath, logger: logger)
-            let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationMistakes && lacksAnAddress(configuration)
+            let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationErrors && lacksAnAddress(configuration)
             exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }
         // Flush the log, because its last lines say why the process exits.

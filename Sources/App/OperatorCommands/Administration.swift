@@ -58,8 +58,8 @@ struct Administration {
         switch outcome {
         case .failed(let reason) where AskedNode.isUnreached(reason): throw CommandFailure(description: node.explanation(of: reason))
         case .failed(let reason): throw CommandFailure(description: "\(node.name): \(reason)\(consequence)")
-        case .answered(200, let body): return body
-        case .answered(let status, let body):
+        case .responded(200, let body): return body
+        case .responded(let status, let body):
             guard let error = decoded(ErrorDocument.self, body) else {
                 throw CommandFailure(
                     description: node.explanation(ofStatus: status)

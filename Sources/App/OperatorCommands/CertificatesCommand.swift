@@ -30,7 +30,7 @@ struct CertificatePlace: ParsableArguments {
     var force = false
 
     /// The base name of the CA's files. No member's files may have this name.
-    static let authority = "authority"
+    static let caFileName = "authority"
 
     init() {}
 
@@ -69,13 +69,13 @@ extension CertificatesCommand {
 
         public func run() throws {
             guard (1...36_500).contains(days) else { throw ValidationError("--days: \(days) is out of range; allowed are 1 to 36500") }
-            let authority = try CertificateAuthority(cluster: cluster, days: days, now: SystemCalls.wallMilliseconds() / 1_000)
-            try place.write(authority.issued, as: CertificatePlace.authority)
+            let ca = try CertificateAuthority(cluster: cluster, days: days, now: SystemCalls.wallMilliseconds() / 1_000)
+            try place.write(ca.issued, as: CertificatePlace.caFileName)
             print(
                 """
-                \(place.path(CertificatePlace.authority, "pem")): the CA of cluster \(cluster), valid until \
-                \(CertificateText.day(authority.expirySeconds)); every machine needs a copy
-                \(place.path(CertificatePlace.authority, "key")): its private key; keep it here, and keep it safe
+                \(place.path(CertificatePlace.caFileName, "pem")): the CA of cluster \(cluster), valid until \
+                \(CertificateText.day(ca.expirySeconds)); every machine needs a copy
+                \(place.path(CertificatePlace.caFileName, "key")): its private key; keep it here, and keep it safe
                 Next, for each member: quorum-exporter certificates issue NAME --address HOST
                 """)
         }
@@ -117,27 +117,27 @@ extension CertificatesCommand {
             guard (1...3_650).contains(days ?? 1) else {
                 throw ValidationError("--days: \(days ?? 0) is out of range; allowed are 1 to 3650")
             }
-            guard name != CertificatePlace.authority, !name.hasPrefix(".") else {
+            guard name != CertificatePlace.caFileName, !name.hasPrefix(".") else {
                 throw ValidationError("\"\(name)\" cannot be the name of the files; give the member another name")
             }
             guard !client || address.isEmpty else { throw ValidationError("--address is for members: clients are not dialled") }
-            let authority = try storedAuthority()
+            let ca = try storedCA()
             let now = SystemCalls.wallMilliseconds() / 1_000
-            let validity = days ?? max(1, min(365, Int((authority.expirySeconds - now) / 86_400)))
+            let validity = days ?? max(1, min(365, Int((ca.expirySeconds - now) / 86_400)))
             let issued =
                 client
-                ? try authority.issueClient(name, days: validity, now: now)
-                : try authority.issueMember(name, hosts: address, days: validity, now: now)
+                ? try ca.issueClient(name, days: validity, now: now)
+                : try ca.issueMember(name, hosts: address, days: validity, now: now)
             try place.write(issued, as: name)
-            print(words(authority, until: now + Int64(validity) * 86_400))
+            print(words(ca, until: now + Int64(validity) * 86_400))
         }
 
-        private func storedAuthority() throws -> CertificateAuthority {
-            let path = place.path(CertificatePlace.authority, "pem")
+        private func storedCA() throws -> CertificateAuthority {
+            let path = place.path(CertificatePlace.caFileName, "pem")
             let issued = IssuedCertificate(
                 certificate: try PrivateFiles.read(path, missing: "'certificates create-authority' makes it"),
                 key: try PrivateFiles.read(
-                    place.path(CertificatePlace.authority, "key"),
+                    place.path(CertificatePlace.caFileName, "key"),
                     missing: "only the machine with the CA's key can issue certificates"))
             do throws(CertificateError) {
                 return try CertificateAuthority(issued, cluster: cluster)
@@ -146,7 +146,7 @@ extension CertificatesCommand {
             }
         }
 
-        func words(_ authority: CertificateAuthority, until end: Int64) -> String {
+        func words(_ ca: CertificateAuthority, until end: Int64) -> String {
             let (certificate, key) = (place.path(name, "pem"), place.path(name, "key"))
             let (owner, use) =
                 client
@@ -157,7 +157,7 @@ extension CertificatesCommand {
                         + "--cluster.tls-authority=authority.pem"
                 )
             return """
-                \(certificate): the certificate of \(owner) of cluster \(authority.cluster), valid until \(CertificateText.day(end))
+                \(certificate): the certificate of \(owner) of cluster \(ca.cluster), valid until \(CertificateText.day(end))
                 \(key): its private key. Make the user that runs quorum-exporter its owner
                 \(use)
                 """
@@ -215,7 +215,7 @@ private struct CertificateDocument: Encodable {
 
     init(_ certificate: CertificateDescription, of file: String, now: Int64) {
         self.file = file
-        (name, names, issuer, ca) = (certificate.name, certificate.names, certificate.issuer, certificate.isAuthority)
+        (name, names, issuer, ca) = (certificate.name, certificate.names, certificate.issuer, certificate.isCA)
         starts = Timestamp(milliseconds: certificate.notBeforeSeconds * 1_000)
         expires = Timestamp(milliseconds: certificate.notAfterSeconds * 1_000)
         valid = certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds
@@ -225,7 +225,7 @@ private struct CertificateDocument: Encodable {
 /// A certificate in words.
 enum CertificateText {
     static func lines(_ certificate: CertificateDescription, of file: String, now: Int64) -> [String] {
-        let kind = certificate.isAuthority ? "CA" : "certificate"
+        let kind = certificate.isCA ? "CA" : "certificate"
         let names = certificate.names.isEmpty ? "nobody" : certificate.names.joined(separator: ", ")
         return [
             "\(file): \(kind) \"\(certificate.name)\"", "  issued to   \(names)", "  issued by   \(certificate.issuer)",

@@ -4,7 +4,7 @@ import FoundationEssentials
 package enum DocumentReader {
     /// Decodes the body of a response with status 200. Returns nil for anything else.
     package static func document<Document: Decodable>(_ type: Document.Type, _ outcome: HTTPOutcome) -> Document? {
-        guard case .answered(200, let body) = outcome else { return nil }
+        guard case .responded(200, let body) = outcome else { return nil }
         do {
             return try JSONDecoder().decode(type, from: Data(body))
         } catch {

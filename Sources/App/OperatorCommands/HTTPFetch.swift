@@ -27,7 +27,7 @@ package struct HTTPRequest: Sendable {
 
 /// The result of an `HTTPRequest`.
 package enum HTTPOutcome: Equatable, Sendable {
-    case answered(status: Int, body: [UInt8])
+    case responded(status: Int, body: [UInt8])
     /// The request got no response. The value is the reason, such as `Connection refused`.
     case failed(String)
 }
@@ -74,7 +74,7 @@ package enum HTTPFetch {
     }
 
     private static func outcome(of result: ProbeResult) -> HTTPOutcome {
-        if let response = result.metrics as? FetchedResponse { return .answered(status: response.status, body: response.body) }
+        if let response = result.metrics as? FetchedResponse { return .responded(status: response.status, body: response.body) }
         switch result.outcome {
         case .failure(TargetProblem.refused): return .failed(SystemCalls.reason(ECONNREFUSED))
         case .failure(TargetProblem.silent), .noResult(.stopped), .noResult(.overloaded): return .failed(noResponse)

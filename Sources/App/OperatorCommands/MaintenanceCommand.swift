@@ -125,8 +125,8 @@ extension MaintenanceCommand {
             let found =
                 switch outcomes[1] {
                 // The node runs a version that has no targets.
-                case .answered(404, _): TargetsDocument(total: 0, targets: [])
-                case .answered, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
+                case .responded(404, _): TargetsDocument(total: 0, targets: [])
+                case .responded, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
                 }
             let (targets, omitted) = (found.targets, found.total - found.targets.count)
             let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []

@@ -35,7 +35,7 @@ extension SavedState {
         request.responseLimit = BackupFile.maximumBytes
         let outcome: HTTPOutcome = HTTPFetch.all([request], within: seconds)[0]
         if outcome.foundNoListener { return nil }
-        if case .answered(503, _) = outcome {
+        if case .responded(503, _) = outcome {
             throw NoTargetList(description: "this node knows no target list yet, because it has not caught up with its cluster")
         }
         self = try BackupFile.decode(try Administration.body(outcome, of: node))

@@ -67,8 +67,8 @@ struct StatusUnavailable: Error, CustomStringConvertible {
     var description: String {
         switch outcome {
         case .failed(let reason): return node.explanation(of: reason)
-        case .answered(200, _): return "\(node.name): something other than quorum-exporter responds there"
-        case .answered(let status, _): return node.explanation(ofStatus: status) ?? "\(node.name): responds with \(status)"
+        case .responded(200, _): return "\(node.name): something other than quorum-exporter responds there"
+        case .responded(let status, _): return node.explanation(ofStatus: status) ?? "\(node.name): responds with \(status)"
         }
     }
 }

@@ -23,8 +23,8 @@ struct TargetsText {
         let targets = found.targets.prefix(TargetsText.shortest - groups.count)
         guard !groups.isEmpty || !targets.isEmpty else { return counts }
         let rows =
-            groups.filter { !$0.isPutAside }.map(row) + self.rows(Array(targets), obstacle: summary.obstacle)
-            + groups.filter(\.isPutAside).map(row)
+            groups.filter { !$0.isInMaintenance }.map(row) + self.rows(Array(targets), obstacle: summary.obstacle)
+            + groups.filter(\.isInMaintenance).map(row)
         let lines = TextColumns.lines([["TARGET", "STATE", "NOTE"]] + rows.map { $0.cells.map(\.printable) })
         let left = found.total - targets.reduce(0) { $0 + 1 + ($1.page?.waitingTargets ?? 0) } - groups.reduce(0) { $0 + $1.folded }
         let more = left > 0 ? ["and \(Words.number(left)) more: quorum-exporter watch list"] : []
@@ -46,7 +46,7 @@ struct TargetsText {
     }
 
     private func row(_ group: TargetGroupDocument) -> (level: String, cells: [String]) {
-        if group.isPutAside {
+        if group.isInMaintenance {
             let note = group.maintenance.map { "Until \($0.until): \($0.reason)." } ?? ""
             return ("notice", ["\(group.label) \(group.value)", "maintenance of all \(Words.number(group.counts.total))", note])
         }

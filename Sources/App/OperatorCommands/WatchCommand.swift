@@ -143,7 +143,7 @@ extension WatchCommand {
             throw CommandFailure(description: "\(file): there is no such file")
         }
         let loaded: LoadedTargets
-        do throws(WatchMistakes) {
+        do throws(WatchListErrors) {
             loaded = try WatchFiles(patterns: files, modules: modules).read()
         } catch {
             throw CommandFailure(description: error.description)

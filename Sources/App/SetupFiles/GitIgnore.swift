@@ -33,7 +33,7 @@ struct GitIgnore {
             /*
             \(jobPaths.map { "!/" + $0 }.joined(separator: "\n"))
             !/\(fileName)
-            !/\(AuthorityFingerprints.fileName)
+            !/\(CAFingerprints.fileName)
             !/\(SetupPlan.listName)
             \(setup)!/\(SetupDescription.fileName)
             """)

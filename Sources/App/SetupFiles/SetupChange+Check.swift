@@ -19,12 +19,12 @@ extension SetupChange {
     /// The lines that `--check` prints: advice, the skipped files, and the machines that an update would change.
     public var checkNotes: [String] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
-        var advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.authorities.warnings
+        var advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.certificateAuthorities.warnings
         advice += plan.doubts + nobodyIsNotified.map { "Warning: " + $0 }
         if !lostModes.isEmpty { advice.append("An update would restore the modes of private files.") }
-        if generator.authorities.recorded == nil {
+        if generator.certificateAuthorities.recorded == nil {
             advice.append(
-                "Warning: \(directory.shown(AuthorityFingerprints.fileName)) is missing or empty, so a checkout without ca makes new CAs.")
+                "Warning: \(directory.shown(CAFingerprints.fileName)) is missing or empty, so a checkout without ca makes new CAs.")
         }
         let own: [String] = generator.absent.sorted().map { "Not checked, because each machine has its own copy: \($0)" }
         guard generator.allSkipped.isEmpty else {
@@ -46,7 +46,7 @@ extension SetupChange {
     }
 
     /// Returns one `NodeFiles` for each group of machines that read their files with the same settings.
-    public func nodeFiles() throws(ConfigurationMistakes) -> [NodeFiles] {
+    public func nodeFiles() throws(ConfigurationErrors) -> [NodeFiles] {
         let unread: ConfigurationFiles = ConfigurationFiles(read: { _ in [] }, folderProblem: { _ in nil })
         var seen: Set<[String]> = []
         var all: [NodeFiles] = []

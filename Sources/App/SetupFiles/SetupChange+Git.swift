@@ -4,17 +4,17 @@ extension SetupChange {
         let secrets: [String: [Int]] = secretLines
         let wanted: [String] = filesForCI.filter { secrets[$0] == nil }
         let absent: [String] = generator.plan.secrets.skipped + generator.skipped.sorted()
-        let answer: [String]? = generator.directory.askGit(secrets.keys.sorted() + wanted + absent)
-        let leaks: [String] = secrets.sorted { $0.key < $1.key }.filter { answer?.contains($0.key) ?? ignore.lists($0.key) }
+        let tracked: [String]? = generator.directory.askGit(secrets.keys.sorted() + wanted + absent)
+        let leaks: [String] = secrets.sorted { $0.key < $1.key }.filter { tracked?.contains($0.key) ?? ignore.lists($0.key) }
             .map { leak(of: $0.key, lines: $0.value) }
         // If git would not commit setup.yml, the enclosing repository may be unrelated to the set-up. In that case, warn only about
         // secrets.
-        guard let answer, answer.contains(SetupDescription.fileName) else { return leaks }
-        let dropped: [String] = wanted.filter { !answer.contains($0) }.map { path in
+        guard let tracked, tracked.contains(SetupDescription.fileName) else { return leaks }
+        let dropped: [String] = wanted.filter { !tracked.contains($0) }.map { path in
             "Warning: git ignores \(generator.directory.shown(path)), so CI does not get it. If it has no secret, "
                 + "add !/\(path.prefix { $0 != "/" }) to .gitignore."
         }
-        let lost: [String] = absent.filter { answer.contains($0) }.map { path in
+        let lost: [String] = absent.filter { tracked.contains($0) }.map { path in
             "Warning: \(generator.directory.shown(path)) is absent, although git does not ignore it. Is it mistyped, or not committed?"
         }
         return leaks + dropped + lost
@@ -51,7 +51,7 @@ extension SetupChange {
         let jobs: [String] = GitIgnore.jobPaths.filter(directory.has).flatMap {
             directory.mode($0) == nil ? directory.files(below: $0) : [$0]
         }
-        let own: [String] = [SetupDescription.fileName, AuthorityFingerprints.fileName, SetupPlan.listName].filter(directory.has)
+        let own: [String] = [SetupDescription.fileName, CAFingerprints.fileName, SetupPlan.listName].filter(directory.has)
         return own + checked + jobs.filter(Attachments.isPlain)
     }
 

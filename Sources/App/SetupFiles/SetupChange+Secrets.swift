@@ -1,8 +1,8 @@
 extension SetupChange {
     /// Notes for the user about git, and about the files to back up. A fresh checkout needs those files to generate the same set-up again.
     var secretNotes: [String] {
-        let (plan, directory, authorities): (SetupPlan, SetupDirectory, Authorities) = (
-            generator.plan, generator.directory, generator.authorities
+        let (plan, directory, certificateAuthorities): (SetupPlan, SetupDirectory, CertificateAuthorities) = (
+            generator.plan, generator.directory, generator.certificateAuthorities
         )
         let own: Set<String> = generator.attached.union(plan.secrets.contents.keys).union([SetupDescription.fileName])
         let committed: [String] = takenByGit(own.sorted())
@@ -20,14 +20,14 @@ extension SetupChange {
             notes.append("\(directory.shown(GitIgnore.fileName)) keeps them out of git, so you can commit the directory." + reason)
         }
         guard occasion != .creation else { return notes }
-        let fingerprints: String = directory.shown(AuthorityFingerprints.fileName)
-        if authorities.created.contains(where: { $0.path.hasPrefix(Authorities.Kind.cluster.path) }) {
+        let fingerprints: String = directory.shown(CAFingerprints.fileName)
+        if certificateAuthorities.created.contains(where: { $0.path.hasPrefix(CertificateAuthorities.Kind.cluster.path) }) {
             notes.append(
                 "Warning: this update made new CAs, because it found none in ca or \(fingerprints). A cluster that runs already will not "
                     + "accept them. In that case, delete all that this update wrote, fetch the former ca, and update again.")
-        } else if authorities.recorded == nil {
+        } else if certificateAuthorities.recorded == nil {
             notes.append("Warning: \(fingerprints) was missing or empty, and is written now. Commit it, or a fresh checkout makes new CAs.")
-        } else if written.contains(where: { $0.path == AuthorityFingerprints.fileName }) {
+        } else if written.contains(where: { $0.path == CAFingerprints.fileName }) {
             notes.append("\(fingerprints) has changed. Commit it.")
         }
         return notes

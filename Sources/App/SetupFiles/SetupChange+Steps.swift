@@ -136,8 +136,10 @@ extension SetupChange {
     }
 
     private var notes: [String] {
-        var notes: [String] = generator.authorities.warnings + nobodyIsNotified
-        notes += generator.authorities.created.filter { $0.path.hasSuffix(".pem") }.map { "Created the CA \(directory.shown($0.path))." }
+        var notes: [String] = generator.certificateAuthorities.warnings + nobodyIsNotified
+        notes += generator.certificateAuthorities.created.filter { $0.path.hasSuffix(".pem") }.map {
+            "Created the CA \(directory.shown($0.path))."
+        }
         for machine in plan.machines
         where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
             notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
@@ -145,7 +147,7 @@ extension SetupChange {
         if !plan.usesDocker, !containerModes.isEmpty, !removed.contains(where: { $0.hasSuffix("/" + ComposeFile.name) }) {
             notes.append("If these machines run Docker, repeat this update with --docker, which also updates their \(ComposeFile.name).")
         }
-        let issued: [String] = generator.authorities.issued
+        let issued: [String] = generator.certificateAuthorities.issued
         if !issued.isEmpty { notes.append("Issued \(issued.count == 1 ? directory.shown(issued[0]) : "\(issued.count) certificates").") }
         if !plan.bootstraps, Set(formerMachines) != Set(plan.machines.map(\.name)) {
             notes.append("These machines only join the cluster that runs. If none runs yet, name them all in initial-members.")

@@ -99,12 +99,13 @@ public struct SetupChange {
         let gone: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }
         let formerEnvironments: [String] = plan.usesDocker ? gone.map(EnvironmentFiles.path) : []
         containerModes = plan.machines.flatMap { ContainerMode.all(for: $0, in: plan, of: files, stored: stored) }
-        let authorities: Authorities = generator.authorities
-        let isRecorded: Bool = authorities.recorded?.file == authorities.fingerprints.file
+        let certificateAuthorities: CertificateAuthorities = generator.certificateAuthorities
+        let isRecorded: Bool = certificateAuthorities.recorded?.file == certificateAuthorities.fingerprints.file
         let rewritten: [SetupFile] = try files.filter { try directory.read($0.path) != $0.bytes }
         let dropped: [String] = Set(recorded.keys).subtracting(files.map(\.path)).sorted()
         // Write `.gitignore` first, so that git ignores the secrets before they exist.
-        let inputs: [SetupFile] = ignoring + sources + authorities.created + (isRecorded ? [] : [authorities.fingerprints.file])
+        let inputs: [SetupFile] =
+            ignoring + sources + certificateAuthorities.created + (isRecorded ? [] : [certificateAuthorities.fingerprints.file])
         written = inputs + lists.filter { !directory.has($0.path) } + environment.written + rewritten
         removed = (dropped + formerEnvironments).filter(directory.has) + formerLists
         differing = rewritten.filter { recorded[$0.path] != fingerprint($0.bytes) }.map(\.path) + dropped

@@ -6,15 +6,16 @@ extension SetupGenerator {
         let tls: String = machine.name + SetupGenerator.tlsDirectory
         let hosts: [String] = machine.host == "localhost" ? [machine.host] : [machine.host, "localhost"]
         var files: [SetupFile] = [
-            try authorities.trusted(.alertmanager, as: "\(tls)/authority.pem"), SetupFile("\(tls)/api.yml", SetupGenerator.api),
+            try certificateAuthorities.trusted(.alertmanager, as: "\(tls)/authority.pem"), SetupFile("\(tls)/api.yml", SetupGenerator.api),
         ]
         // Other exporters can read this key, because on Debian they share the user `prometheus` with Alertmanager. So the certificate must
         // not be valid for client authentication.
-        files += try authorities.pair("\(tls)/api", by: .alertmanager, for: .server, name: machine.name, hosts: hosts)
+        files += try certificateAuthorities.pair("\(tls)/api", by: .alertmanager, for: .server, name: machine.name, hosts: hosts)
         if plan.machines.count > 1 {
-            files += try authorities.pair("\(tls)/gossip", by: .gossip, for: .both, name: machine.name, hosts: [Authorities.gossipName])
-            files.append(try authorities.trusted(.gossip, as: "\(tls)/gossip-authority.pem"))
-            files.append(SetupFile("\(tls)/gossip.yml", SetupGenerator.gossip(authority: "gossip-authority.pem")))
+            files += try certificateAuthorities.pair(
+                "\(tls)/gossip", by: .gossip, for: .both, name: machine.name, hosts: [CertificateAuthorities.gossipName])
+            files.append(try certificateAuthorities.trusted(.gossip, as: "\(tls)/gossip-authority.pem"))
+            files.append(SetupFile("\(tls)/gossip.yml", SetupGenerator.gossip(ca: "gossip-authority.pem")))
         }
         let routes: String = try SeparateReceivers.applied(to: try plan.routeChanges.applied(to: plan.routes.whole, path: plan.path))
         let own: [SetupFile] = [
@@ -73,27 +74,27 @@ extension SetupGenerator {
         http.config.file: \(SetupPlan.nodeDirectory)/alertmanager-client.yml
         """
 
-    static let api: String = server("api", authority: "authority.pem")
+    static let api: String = server("api", ca: "authority.pem")
 
-    static func gossip(authority: String) -> String {
+    static func gossip(ca: String) -> String {
         """
-        \(server("gossip", authority: authority))
+        \(server("gossip", ca: ca))
         tls_client_config:
           cert_file: gossip.pem
           key_file: gossip.key
-          ca_file: \(authority)
+          ca_file: \(ca)
           # Peers dial each other by IP address, so all their certificates have this name.
-          server_name: \(Authorities.gossipName)
+          server_name: \(CertificateAuthorities.gossipName)
         """
     }
 
-    private static func server(_ name: String, authority: String) -> String {
+    private static func server(_ name: String, ca: String) -> String {
         """
         tls_server_config:
           cert_file: \(name).pem
           key_file: \(name).key
           client_auth_type: RequireAndVerifyClientCert
-          client_ca_file: \(authority)
+          client_ca_file: \(ca)
         """
     }
 

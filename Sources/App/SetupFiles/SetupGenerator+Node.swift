@@ -11,11 +11,11 @@ extension SetupGenerator {
 
     mutating func nodeFiles(_ machine: Machine) throws -> [SetupFile] {
         let folder: String = machine.name + SetupPlan.nodeDirectory
-        var files: [SetupFile] = [try authorities.trusted(.cluster, as: "\(folder)/authority.pem")]
-        files += try authorities.pair("\(folder)/member", by: .cluster, for: .both, name: machine.name, hosts: [machine.host])
+        var files: [SetupFile] = [try certificateAuthorities.trusted(.cluster, as: "\(folder)/authority.pem")]
+        files += try certificateAuthorities.pair("\(folder)/member", by: .cluster, for: .both, name: machine.name, hosts: [machine.host])
         if plan.runsAlertmanager {
-            files += try authorities.pair("\(folder)/alertmanager-client", by: .alertmanager, for: .client, name: machine.name)
-            files.append(try authorities.trusted(.alertmanager, as: "\(folder)/alertmanager-authority.pem"))
+            files += try certificateAuthorities.pair("\(folder)/alertmanager-client", by: .alertmanager, for: .client, name: machine.name)
+            files.append(try certificateAuthorities.trusted(.alertmanager, as: "\(folder)/alertmanager-authority.pem"))
             files.append(SetupFile("\(folder)/alertmanager-client.yml", SetupGenerator.client))
         }
         let generated: [String] = ["config.yml", "targets.yml"] + files.map { String($0.path.dropFirst(folder.count + 1)) }
@@ -73,7 +73,7 @@ extension SetupGenerator {
                 return file.bytes
             }, folderProblem: { _ in nil })
         let arguments: [String] = ["--config.file=\(SetupPlan.nodeDirectory)/config.yml"]
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             _ = try NodeConfiguration.load(arguments: arguments, environment: [:], files: system, hostName: machine.name)
         } catch {
             let lines: [String] = error.remarks.filter { !$0.text.contains(elsewhere) }.map { remark in

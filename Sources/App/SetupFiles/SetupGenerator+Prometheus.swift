@@ -11,10 +11,10 @@ extension SetupGenerator {
             SetupFile("quorum-cluster.json", Bundled.clusterDashboard, mode: 0o644),
             SetupFile("quorum-targets.json", Bundled.targetsDashboard, mode: 0o644),
         ].map { $0.moved(into: "prometheus") }
-        if servesMemberCertificate { files.append(try authorities.trusted(.cluster, as: "prometheus/quorum-authority.pem")) }
+        if servesMemberCertificate { files.append(try certificateAuthorities.trusted(.cluster, as: "prometheus/quorum-authority.pem")) }
         guard plan.runsAlertmanager else { return files }
-        files += try authorities.pair("prometheus/alertmanager-client", by: .alertmanager, for: .client, name: "prometheus")
-        return files + [try authorities.trusted(.alertmanager, as: "prometheus/alertmanager-authority.pem")]
+        files += try certificateAuthorities.pair("prometheus/alertmanager-client", by: .alertmanager, for: .client, name: "prometheus")
+        return files + [try certificateAuthorities.trusted(.alertmanager, as: "prometheus/alertmanager-authority.pem")]
     }
 
     /// The user that Prometheus scrapes as: `prometheus` if `--web.config.file` has that user, or else the file's first user.

@@ -4,7 +4,7 @@ struct SetupGenerator {
     let directory: SetupDirectory
     /// The version of this program.
     let version: String
-    var authorities: Authorities
+    var certificateAuthorities: CertificateAuthorities
     /// Paths that the settings name, and that the directory has no file for.
     var absent: Set<String> = []
     /// The files beside setup.yml that are copied to the machines. `skipped` has the missing ones that `--check` skips.
@@ -21,7 +21,7 @@ struct SetupGenerator {
     /// - Parameter now: seconds since 1970.
     init(_ plan: SetupPlan, in directory: SetupDirectory, version: String, now: Int64) throws {
         (self.plan, self.directory, self.version) = (plan, directory, version)
-        authorities = try Authorities(for: plan, in: directory, now: now)
+        certificateAuthorities = try CertificateAuthorities(for: plan, in: directory, now: now)
     }
 
     /// Generates all files except the CAs and the target list, which are written only once.
@@ -42,7 +42,7 @@ struct SetupGenerator {
     }
 
     /// All missing files and directories that `--check` skips.
-    var allSkipped: [String] { authorities.skipped + plan.secrets.skipped + skipped.sorted() }
+    var allSkipped: [String] { certificateAuthorities.skipped + plan.secrets.skipped + skipped.sorted() }
 
     mutating func note(_ attachments: Attachments) {
         absent.formUnion(attachments.absent)

@@ -68,12 +68,12 @@ struct CheckConfig: ParsableCommand {
         }
         guard !errors.isEmpty else { return }
         StandardError.write((errors + notes).joined(separator: "\n"))
-        throw ExitCode(ConfigurationMistakes.exitStatus)
+        throw ExitCode(ConfigurationErrors.exitStatus)
     }
 
     private func check(_ flags: [String], isStrict: Bool, notes: inout [String]) -> CheckReport {
         var report: CheckReport = CheckReport()
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             let configuration: NodeConfiguration = try read(flags, notes: &notes)
             report = Exporter.report(on: configuration)
             report.summary = "member \(configuration.cluster.member) of \(configuration.cluster.name) \(report.summary)"
@@ -85,7 +85,7 @@ struct CheckConfig: ParsableCommand {
             report.errors = error.lines
         }
         guard isStrict, !report.errors.isEmpty, !flags.isEmpty || !InstalledService.exists else { return report }
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             guard let portable = try NodeConfiguration.loadElsewhere(arguments: flags, environment: ProcessInfo.processInfo.environment)
             else { return report }
             let files: CheckReport = Exporter.reportOnFiles(of: portable)
@@ -99,7 +99,7 @@ struct CheckConfig: ParsableCommand {
     /// Loads the configuration from the given flags and variables or, if there are none, from the installed service.
     ///
     /// - Parameter notes: receives lines that tell the user which configuration was checked. Nothing is added if flags are given.
-    private func read(_ flags: [String], notes: inout [String]) throws(ConfigurationMistakes) -> NodeConfiguration {
+    private func read(_ flags: [String], notes: inout [String]) throws(ConfigurationErrors) -> NodeConfiguration {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let variables: [String] = InstalledService.options(in: environment)
         guard flags.isEmpty, variables.isEmpty else {

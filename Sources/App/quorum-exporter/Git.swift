@@ -1,6 +1,6 @@
 import Foundation
 
-/// Asks git which files of a directory it tracks or would add. Reading `.gitignore` is not enough, because the answer also depends on git's
+/// Asks git which files of a directory it tracks or would add. Reading `.gitignore` is not enough, because the result also depends on git's
 /// index and on the ignore rules of parent directories.
 struct Git: Sendable {
     let directory: String

@@ -110,7 +110,7 @@ struct Probe: AsyncParsableCommand {
             return try ModuleSet(OptionFile(path: path, environment: environment))
         } catch {
             StandardError.write(error.lines.joined(separator: "\n"))
-            throw ExitCode(ConfigurationMistakes.exitStatus)
+            throw ExitCode(ConfigurationErrors.exitStatus)
         }
     }
 

@@ -24,11 +24,11 @@ struct Serve: AsyncParsableCommand {
 
     /// Checks the system before any thread is started, because the threading library terminates the process if /proc is missing.
     func validate() throws {
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             try Exporter.checkSystem()
         } catch {
             StandardError.write(error.description)
-            throw ExitCode(ConfigurationMistakes.exitStatus)
+            throw ExitCode(ConfigurationErrors.exitStatus)
         }
         if let error = Exporter.descriptorError { throw CommandFailure(description: error) }
         guard process_can_start_threads() else {
@@ -43,12 +43,12 @@ struct Serve: AsyncParsableCommand {
         let environment = ProcessInfo.processInfo.environment
         let exitStatus: Int32
         do {
-            exitStatus = try await Exporter.run { () throws(ConfigurationMistakes) in
+            exitStatus = try await Exporter.run { () throws(ConfigurationErrors) in
                 try NodeConfiguration.load(arguments: flags, environment: environment, files: files(environment))
             }
         } catch {
             StandardError.write(error.description)
-            exitStatus = ConfigurationMistakes.exitStatus
+            exitStatus = ConfigurationErrors.exitStatus
         }
         guard exitStatus == 0 else { throw ExitCode(exitStatus) }
     }

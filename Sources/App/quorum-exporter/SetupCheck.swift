@@ -23,8 +23,8 @@ struct SetupCheck {
             errors = change.ineffective
             for files in try change.nodeFiles() { add(files, voters: change.machineNames) }
             notes += change.outsideWarnings(in: path) + change.checkNotes
-        } catch let mistakes as ConfigurationMistakes {
-            errors += mistakes.lines
+        } catch let invalid as ConfigurationErrors {
+            errors += invalid.lines
         } catch {
             errors.append("\(error)")
         }
@@ -33,7 +33,7 @@ struct SetupCheck {
     func report() throws {
         guard !errors.isEmpty else { return print(Self.text(["ok: \(path) has no error"] + notes)) }
         StandardError.write(Self.text(errors))
-        throw ExitCode(ConfigurationMistakes.exitStatus)
+        throw ExitCode(ConfigurationErrors.exitStatus)
     }
 
     private mutating func add(_ files: SetupChange.NodeFiles, voters: [String]) {

@@ -3,7 +3,7 @@ import DocumentFiles
 /// Reads settings from the arguments of a command.
 struct CommandLineSource {
     private(set) var settings: [String: [Located<String>]] = [:]
-    private(set) var mistakes: [String] = []
+    private(set) var errors: [String] = []
     private let options: [OptionDescription]
 
     /// Parses the arguments that follow the program's name and the command.
@@ -17,8 +17,8 @@ struct CommandLineSource {
                 read(argument, &rest)
             } else {
                 let flag: String? = Self.flag(forFile: argument, files)
-                let form: String = flag.map { "\($0)=\(MistakeText.plain(argument))" } ?? "--flag=value or --flag value"
-                mistakes.append("\(MistakeText.quoted(argument)) is not a flag; allowed: \(form)")
+                let form: String = flag.map { "\($0)=\(ErrorText.plain(argument))" } ?? "--flag=value or --flag value"
+                errors.append("\(ErrorText.quoted(argument)) is not a flag; allowed: \(form)")
             }
         }
     }
@@ -40,22 +40,22 @@ struct CommandLineSource {
             let meaning = DocumentNode(content: .text(word), place: .start).boolean ?? ["1": true, "0": false][word]
         {
             rest.removeFirst()
-            mistakes.append("\(flag) takes no separate value; allowed: \(option.flag)=\(known == nil ? !meaning : meaning)")
+            errors.append("\(flag) takes no separate value; allowed: \(option.flag)=\(known == nil ? !meaning : meaning)")
         } else if let option = known {
             guard let value = attached ?? implied(option, &rest) else {
-                mistakes.append("\(flag) has no value; allowed: \(flag)=\(option.placeholder)")
+                errors.append("\(flag) has no value; allowed: \(flag)=\(option.placeholder)")
                 return
             }
             add(value, option, flag)
         } else if let option = negated(flag) {
             guard attached == nil else {
-                mistakes.append("\(flag) takes no value; allowed: \(flag), \(option.flag)=true, \(option.flag)=false")
+                errors.append("\(flag) takes no value; allowed: \(flag), \(option.flag)=true, \(option.flag)=false")
                 return
             }
             add("false", option, flag)
         } else {
-            mistakes.append(
-                "\(MistakeText.plain(flag)) is not a flag of this command"
+            errors.append(
+                "\(ErrorText.plain(flag)) is not a flag of this command"
                     + (BlackboxEquivalents.flags[flag].map { "; \($0)" } ?? NearestName.suggestion(flag, among: options.map(\.flag))))
             // Skip the next argument, which is probably the unknown flag's value, so that it causes no second error.
             if attached == nil, let next = rest.first, !next.hasPrefix("-") { rest.removeFirst() }
@@ -76,7 +76,7 @@ struct CommandLineSource {
 
     private mutating func add(_ value: String, _ option: OptionDescription, _ flag: String) {
         if settings[option.key] != nil, option.shape != .repeatable {
-            mistakes.append("\(flag) is given more than once: \(MistakeText.quoted(value)); allowed: once")
+            errors.append("\(flag) is given more than once: \(ErrorText.quoted(value)); allowed: once")
             return
         }
         let values = option.isList ? ListText.split(value) : [value]

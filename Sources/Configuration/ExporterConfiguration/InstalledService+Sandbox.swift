@@ -37,12 +37,12 @@ extension InstalledService {
     }
 
     /// Throws if the sandbox hides a file that the node will read later, such as a target list.
-    public func checkInputs(of configuration: NodeConfiguration) throws(ConfigurationMistakes) {
+    public func checkInputs(of configuration: NodeConfiguration) throws(ConfigurationErrors) {
         let lines: [String] = MissingFiles.inputs.flatMap { option in
             (configuration.given[option.key] ?? []).filter { hides(MissingFiles.parts(of: $0).path) }
-                .map { "--\(option.key): \(MistakeText.quoted($0)) \(Self.hiddenText)" }
+                .map { "--\(option.key): \(ErrorText.quoted($0)) \(Self.hiddenText)" }
         }
-        guard lines.isEmpty else { throw ConfigurationMistakes(lines: lines) }
+        guard lines.isEmpty else { throw ConfigurationErrors(lines: lines) }
     }
 
     private var homeAccess: HomeAccess {

@@ -23,7 +23,7 @@ public struct InstalledService: Sendable {
     /// Reads the service's files. Returns nil if no service is installed.
     ///
     /// - Parameter matching: the existing files that fit a pattern.
-    public init?(files: ConfigurationFiles, matching: (String) -> [String]) throws(ConfigurationMistakes) {
+    public init?(files: ConfigurationFiles, matching: (String) -> [String]) throws(ConfigurationErrors) {
         if let unit = Self.directories.lazy.map({ "\($0)/\(Self.name).service" }).first(where: { !matching($0).isEmpty }) {
             add(unit: try read(unit, files))
         } else {
@@ -48,7 +48,7 @@ public struct InstalledService: Sendable {
     }
 
     /// This machine's service; nil when it has none.
-    public static func onThisMachine() throws(ConfigurationMistakes) -> InstalledService? {
+    public static func onThisMachine() throws(ConfigurationErrors) -> InstalledService? {
         try InstalledService(files: .system) { WatchFiles(patterns: [$0]).paths() }
     }
 
@@ -85,12 +85,12 @@ public struct InstalledService: Sendable {
         for (key, value) in SystemdText.settings(text) { settings[key] = value.isEmpty ? [] : all(key) + [value] }
     }
 
-    private mutating func read(_ path: String, _ files: ConfigurationFiles) throws(ConfigurationMistakes) -> String {
+    private mutating func read(_ path: String, _ files: ConfigurationFiles) throws(ConfigurationErrors) -> String {
         paths.append(path)
         do {
             return String(decoding: try files.read(path), as: UTF8.self)
         } catch {
-            throw ConfigurationMistakes(lines: ["\(path) \(error.text)"])
+            throw ConfigurationErrors(lines: ["\(path) \(error.text)"])
         }
     }
 }

@@ -29,12 +29,12 @@ enum MissingFiles {
         guard !path.hasPrefix("/"), !exists(path), exists(configuration), let working = absolute("."),
             let directory = absolute(configuration.lastIndex(of: "/").map { String(configuration[...$0]) } ?? ".")
         else { return nil }
-        let tried: String = "\(MistakeText.quoted(working + path)) does not exist; a relative path begins at the working directory"
+        let tried: String = "\(ErrorText.quoted(working + path)) does not exist; a relative path begins at the working directory"
         guard exists(directory + path) else {
             // A pattern may be meant for files that come later.
             return path.contains(where: "*?[".contains) ? nil : setting.place.remark(tried, as: .advice)
         }
-        let beside: String = MistakeText.quoted(prefix + directory + path)
+        let beside: String = ErrorText.quoted(prefix + directory + path)
         return setting.place.remark("\(tried). For the file beside this configuration, write \(beside)", as: .advice)
     }
 

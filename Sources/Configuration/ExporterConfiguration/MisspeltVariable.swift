@@ -26,11 +26,11 @@ struct MisspeltVariable {
         }
     }
 
-    var warning: Remark { Remark(.advice, "the variable \(MistakeText.plain(name)) is not an option, and has no effect; \(hint)") }
+    var warning: Remark { Remark(.advice, "the variable \(ErrorText.plain(name)) is not an option, and has no effect; \(hint)") }
 
     /// The error for a variable whose misspelling leaves a protection off.
     func error(so consequence: String) -> Remark {
-        Remark(.finding, "the variable \(MistakeText.plain(name)) is not an option, so \(consequence); \(hint)")
+        Remark(.finding, "the variable \(ErrorText.plain(name)) is not an option, so \(consequence); \(hint)")
     }
 
     private var hint: String { meant.map { "did you mean \($0)?" } ?? "'quorum-exporter serve --help' lists the options" }

@@ -46,7 +46,7 @@ extension NodeConfiguration {
                 if given.value.value.contains(/[\s;][a-zA-Z_]\w*=/) {
                     reader.warnings.append(
                         given.place.remark(
-                            "the value of \(given.value.name) is \(MistakeText.quoted(given.value.value)); "
+                            "the value of \(given.value.name) is \(ErrorText.quoted(given.value.value)); "
                                 + "separate several labels with commas, as in job=quorum,cluster=east", as: .advice))
                 }
                 labels.append(given.value)

@@ -25,7 +25,7 @@ extension NodeConfiguration.Cluster {
         // Drop this node's own address, so that all machines can share one `--cluster.join` list.
         let others = join?.filter { $0.value != address && $0.value != own?.value.address }
         if let join, let others { checkJoin(join, others, listen, address, isListed: own != nil, &reader) }
-        let founders: [NodeConfiguration.InitialMember] =
+        let bootstrapMembers: [NodeConfiguration.InitialMember] =
             if own != nil {
                 listed?.map(\.value) ?? []
             } else if join != nil {
@@ -37,7 +37,8 @@ extension NodeConfiguration.Cluster {
             name: name.value, member: member.value, listenAddress: listen.value, advertiseAddress: address,
             isAddressGuessed: advertised == nil && own == nil,
             listensForMembers: reader.isGiven(OptionTable.clusterListenAddress) || listed != nil || join != nil,
-            initialMembers: founders, joinAddresses: others?.map(\.value) ?? [], tls: tls.files, allowsPlaintext: allowsPlaintext.value)
+            initialMembers: bootstrapMembers, joinAddresses: others?.map(\.value) ?? [], tls: tls.files,
+            allowsPlaintext: allowsPlaintext.value)
     }
 
     private static func derived(_ listen: HostAndPort, _ hostName: String) -> HostAndPort {
@@ -75,7 +76,7 @@ extension NodeConfiguration.Cluster {
         guard !isJoiningPossible else { return }
         reader.note(
             first.place, names.joined(separator: ", "), "do not include this member",
-            allowed: "a list with \(OptionTable.clusterMember.description.key), which is \(MistakeText.quoted(member.value)), or also "
+            allowed: "a list with \(OptionTable.clusterMember.description.key), which is \(ErrorText.quoted(member.value)), or also "
                 + "\(OptionTable.clusterJoin.description.flag) to add this node to their cluster")
     }
 
@@ -133,7 +134,7 @@ extension NodeConfiguration.Cluster {
     private static func readTLS(
         _ reader: inout SettingsReader, _ files: ConfigurationFiles
     ) -> (files: NodeConfiguration.TLSFiles?, isGiven: Bool) {
-        let options = [OptionTable.clusterTLSCertificate, OptionTable.clusterTLSKey, OptionTable.clusterTLSAuthority]
+        let options = [OptionTable.clusterTLSCertificate, OptionTable.clusterTLSKey, OptionTable.clusterTLSCA]
         let missing = options.filter { !reader.isGiven($0) }.map(\.description.flag)
         guard missing.count < options.count else { return (nil, false) }
         var paths: [String] = []
@@ -147,7 +148,7 @@ extension NodeConfiguration.Cluster {
             }
         }
         guard paths.count == options.count else { return (nil, true) }
-        return (NodeConfiguration.TLSFiles(certificatePath: paths[0], keyPath: paths[1], authorityPath: paths[2]), true)
+        return (NodeConfiguration.TLSFiles(certificatePath: paths[0], keyPath: paths[1], caPath: paths[2]), true)
     }
 
     private static func checkReadable(_ path: Located<String>, _ files: ConfigurationFiles, _ reader: inout SettingsReader) {

@@ -20,10 +20,10 @@ extension NodeConfiguration {
     ///   - environment: all environment variables. Unknown and empty ones set nothing.
     ///   - files: the file system.
     ///   - hostName: the default of `--cluster.member`.
-    /// - Throws: all errors at once; the process should print their lines and exit with `ConfigurationMistakes.exitStatus`.
+    /// - Throws: all errors at once; the process should print their lines and exit with `ConfigurationErrors.exitStatus`.
     public static func load(
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system, hostName: String = HostName.current()
-    ) throws(ConfigurationMistakes) -> NodeConfiguration {
+    ) throws(ConfigurationErrors) -> NodeConfiguration {
         var reader = gather(arguments, environment, files)
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
@@ -31,7 +31,7 @@ extension NodeConfiguration {
     /// Loads a node's configuration on a machine other than the node, so the node's certificates, store and host name are not checked.
     ///
     /// - Returns: nil unless the store is known to be absent, because a machine with the store is the node itself.
-    public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationMistakes) -> NodeConfiguration?
+    public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationErrors) -> NodeConfiguration?
     {
         var all: SettingsReader = gather(arguments, environment, .system)
         if let storage = all.value(of: OptionTable.storagePath), !isAbsent(storage.value + "/quorum.sqlite") { return nil }
@@ -79,7 +79,7 @@ extension NodeConfiguration {
     private static func gather(_ arguments: [String], _ environment: [String: String], _ files: ConfigurationFiles) -> SettingsReader {
         let commandLine = CommandLineSource(arguments, options: OptionTable.all, files: files)
         let outer = EnvironmentSource.settings(environment, options: OptionTable.all).merging(commandLine.settings) { $1 }
-        var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes.map { Remark(.finding, $0) })
+        var reader = SettingsReader(settings: outer, errors: commandLine.errors.map { Remark(.finding, $0) })
         var misspelt: [MisspeltVariable] = MisspeltVariable.all(in: environment, options: OptionTable.all)
         var file: YAMLSource?
         if let path = reader.value(of: OptionTable.configFile) {
@@ -87,7 +87,7 @@ extension NodeConfiguration {
                 let bytes: [UInt8] = try files.read(path.value)
                 let source = YAMLSource(path: path.value, bytes: bytes, options: OptionTable.all)
                 let settings = source.settings.merging(outer) { $1 }
-                reader = SettingsReader(settings: settings, mistakes: reader.mistakes + source.mistakes)
+                reader = SettingsReader(settings: settings, errors: reader.errors + source.errors)
                 reader.missingFiles = MissingFiles.remarks(in: settings)
                 file = source
             } catch {
@@ -109,7 +109,7 @@ extension NodeConfiguration {
     /// Validates each value, first by itself and then against the other options.
     private init(
         _ reader: inout SettingsReader, files: ConfigurationFiles, hostName: String
-    ) throws(ConfigurationMistakes) {
+    ) throws(ConfigurationErrors) {
         let cluster = Cluster.read(&reader, files: files, hostName: hostName)
         let web = Web.read(&reader, files: files, cluster: cluster, hostName: hostName)
         let storagePath = Self.readStoragePath(&reader, files)
@@ -125,11 +125,11 @@ extension NodeConfiguration {
         events = Events.read(&reader)
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
-        guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
+        guard reader.errors.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
             let prometheus, let alerts
         else {
-            let mistakes: [Remark] = reader.mistakes.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.mistakes
-            throw ConfigurationMistakes(mistakes + reader.missingFiles + reader.misspeltVariables)
+            let errors: [Remark] = reader.errors.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.errors
+            throw ConfigurationErrors(errors + reader.missingFiles + reader.misspeltVariables)
         }
         self.web = web
         self.cluster = cluster
@@ -145,7 +145,7 @@ extension NodeConfiguration {
         missingFiles = reader.missingFiles.map(\.description)
         remarks = reader.warnings + reader.missingFiles + reader.misspeltVariables
         given = reader.texts
-        let webKeys: [WebFile.PEM?] = [web.file?.tls?.certificate, web.file?.tls?.key, web.file?.tls?.clientAuthority]
+        let webKeys: [WebFile.PEM?] = [web.file?.tls?.certificate, web.file?.tls?.key, web.file?.tls?.clientCA]
         let named: [String] = OptionTable.all.filter { $0.placeholder == "FILE" }.flatMap { reader.texts[$0.key] ?? [] }
         inputFiles = named + webKeys.compactMap { $0?.file }
     }

@@ -38,7 +38,7 @@ extension NodeConfiguration {
                 if type == "svg+xml", let root = rootElement(of: bytes), !declaresNamespace(root) {
                     reader.warnings.append(
                         path.place.remark(
-                            "browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
+                            "browsers will not show \(ErrorText.quoted(path.value)), because its <svg> element lacks "
                                 + #"xmlns="http://www.w3.org/2000/svg""#, as: .advice))
                 }
                 return Logo(contentType: "image/" + type, bytes: bytes)

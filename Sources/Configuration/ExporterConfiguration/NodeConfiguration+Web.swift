@@ -33,10 +33,10 @@ extension NodeConfiguration.Web {
 
     private static func readFile(_ reader: inout SettingsReader, _ files: ConfigurationFiles) -> WebFile? {
         guard let path = reader.value(of: OptionTable.webConfigFile) else { return nil }
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             return try WebFile.load(path.value, files: files)
         } catch {
-            for mistake in error.remarks { reader.note(mistake) }
+            for remark in error.remarks { reader.note(remark) }
             return nil
         }
     }

@@ -111,7 +111,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public struct TLSFiles: Equatable, Sendable {
         public let certificatePath: String
         public let keyPath: String
-        public let authorityPath: String
+        public let caPath: String
     }
 
     /// Consensus timing.

@@ -15,7 +15,7 @@ public enum OptionTable {
             adminSocket.description,
             clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
             clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,
-            clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
+            clusterTLSCA.description, clusterAllowPlaintext.description, storagePath.description,
             raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
             healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description,
         ],
@@ -98,7 +98,7 @@ public enum OptionTable {
         parse: ValueParsers.path)
     static let clusterTLSKey = ConfigurationOption(
         "cluster.tls-key", "FILE", help: "File with the private key of that certificate (PEM).", parse: ValueParsers.path)
-    static let clusterTLSAuthority = ConfigurationOption(
+    static let clusterTLSCA = ConfigurationOption(
         "cluster.tls-authority", "FILE", help: "File with the CA that signed the certificates of all members (PEM).",
         parse: ValueParsers.path)
     static let clusterAllowPlaintext = ConfigurationOption(

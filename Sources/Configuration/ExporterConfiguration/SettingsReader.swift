@@ -2,7 +2,7 @@ import Remarks
 
 /// Parses the merged settings and collects errors. Each option has the values from the source with the highest precedence.
 struct SettingsReader {
-    private(set) var mistakes: [Remark]
+    private(set) var errors: [Remark]
     var warnings: [Remark] = []
     /// Warnings about relative paths that name no existing file, from `MissingFiles`.
     var missingFiles: [Remark] = []
@@ -14,16 +14,16 @@ struct SettingsReader {
     ///
     /// - Parameters:
     ///   - settings: each option's values by its key. All values of one option come from the same source.
-    ///   - mistakes: the errors found while gathering the settings.
-    init(settings: [String: [Located<String>]], mistakes: [Remark]) {
+    ///   - errors: the errors found while gathering the settings.
+    init(settings: [String: [Located<String>]], errors: [Remark]) {
         self.settings = settings
-        self.mistakes = mistakes
+        self.errors = errors
     }
 
     /// Returns a reader without the options whose keys begin with one of the prefixes.
     func without(_ prefixes: [String]) -> SettingsReader {
         let kept: [String: [Located<String>]] = settings.filter { !prefixes.contains(where: $0.key.hasPrefix) }
-        var reader: SettingsReader = SettingsReader(settings: kept, mistakes: mistakes)
+        var reader: SettingsReader = SettingsReader(settings: kept, errors: errors)
         reader.missingFiles = MissingFiles.remarks(in: kept)
         return reader
     }
@@ -60,18 +60,18 @@ struct SettingsReader {
     /// Records an error with this message.
     mutating func note(_ line: String) { note(Remark(.finding, line)) }
 
-    mutating func note(_ mistake: Remark) { mistakes.append(mistake) }
+    mutating func note(_ remark: Remark) { errors.append(remark) }
 
     /// Records an error about a value.
     mutating func note<Value>(_ place: SettingPlace, _ value: Value, _ found: String, allowed: String) {
-        mistakes.append(MistakeText.line(place, "\(value)", ValueProblem(found: found, allowed: allowed)))
+        errors.append(ErrorText.line(place, "\(value)", ValueProblem(found: found, allowed: allowed)))
     }
 
     private mutating func parse<Value: Sendable>(_ text: Located<String>, _ option: ConfigurationOption<Value>) -> Located<Value>? {
         do {
             return Located(value: try option.parse(text.value), place: text.place)
         } catch {
-            mistakes.append(MistakeText.line(text.place, text.value, error))
+            errors.append(ErrorText.line(text.place, text.value, error))
             return nil
         }
     }

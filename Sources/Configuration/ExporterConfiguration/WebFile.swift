@@ -22,7 +22,7 @@ public struct WebFile: Equatable, Sendable {
         public let certificate: PEM
         public let key: PEM
         /// The CA of the clients' certificates. It is always set if they are verified.
-        public let clientAuthority: PEM?
+        public let clientCA: PEM?
         public let clientCertificates: ClientCertificates
         /// A client's certificate must have one of these names; empty when any will do.
         public let allowedClientNames: [String]
@@ -73,12 +73,12 @@ public struct WebFile: Equatable, Sendable {
 
     /// Reads the file and the certificates that it names. Relative paths begin at the file's directory.
     /// - Throws: all errors at once, each with its line.
-    public static func load(_ path: String, files: ConfigurationFiles = .system) throws(ConfigurationMistakes) -> WebFile {
+    public static func load(_ path: String, files: ConfigurationFiles = .system) throws(ConfigurationErrors) -> WebFile {
         let bytes: [UInt8]
         do throws(FileProblem) {
             bytes = try files.read(path)
         } catch {
-            throw ConfigurationMistakes(lines: ["\(path): \(error.text)"])
+            throw ConfigurationErrors(lines: ["\(path): \(error.text)"])
         }
         var reader = WebFileReader(path: path, source: YAMLSource(path: path, bytes: bytes, options: WebFileOptions.all), files: files)
         return try reader.read()

@@ -2,8 +2,8 @@
 enum WebFileOptions {
     static let all: [OptionDescription] =
         [
-            certificate.description, certificateFile.description, key.description, keyFile.description, clientAuthority.description,
-            clientAuthorityFile.description, clientCertificates.description, allowedClientNames.description, minimumVersion.description,
+            certificate.description, certificateFile.description, key.description, keyFile.description, clientCA.description,
+            clientCAFile.description, clientCertificates.description, allowedClientNames.description, minimumVersion.description,
             maximumVersion.description, cipherSuites.description, prefersServerSuites.description, curves.description, http2.description,
             users.description,
         ] + headers.map(\.description) + unsupported.map(\.description)
@@ -12,8 +12,8 @@ enum WebFileOptions {
     static let certificateFile = option("tls_server_config.cert_file", "FILE", parse: ValueParsers.path)
     static let key = option("tls_server_config.key", "PEM", parse: parseText)
     static let keyFile = option("tls_server_config.key_file", "FILE", parse: ValueParsers.path)
-    static let clientAuthority = option("tls_server_config.client_ca", "PEM", parse: parseText)
-    static let clientAuthorityFile = option("tls_server_config.client_ca_file", "FILE", parse: ValueParsers.path)
+    static let clientCA = option("tls_server_config.client_ca", "PEM", parse: parseText)
+    static let clientCAFile = option("tls_server_config.client_ca_file", "FILE", parse: ValueParsers.path)
     static let clientCertificates = option(
         "tls_server_config.client_auth_type", "TYPE", default: WebFile.ClientCertificates.none.rawValue, parse: parseClients)
     static let allowedClientNames = option("tls_server_config.client_allowed_sans", "NAME", .list, parse: parseText)

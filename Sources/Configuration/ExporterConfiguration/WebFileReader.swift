@@ -20,10 +20,10 @@ struct WebFileReader {
         ].map(\.key)
         hasTLS = source.settings.keys.contains { $0.hasPrefix("tls_server_config.") && !tuning.contains($0) }
         self.source = source
-        settings = SettingsReader(settings: source.settings, mistakes: source.mistakes)
+        settings = SettingsReader(settings: source.settings, errors: source.errors)
     }
 
-    mutating func read() throws(ConfigurationMistakes) -> WebFile {
+    mutating func read() throws(ConfigurationErrors) -> WebFile {
         let tls = hasTLS ? readTLS() : nil
         let users = readUsers()
         let headers = Options.headers.compactMap { option in
@@ -34,11 +34,11 @@ struct WebFileReader {
         // These options are read only to report invalid values.
         _ = settings.value(of: Options.http2)
         for option in Options.unsupported { _ = settings.value(of: option) }
-        guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(settings.mistakes) }
+        guard settings.errors.isEmpty else { throw ConfigurationErrors(settings.errors) }
         // These come last, because a section with a misspelt key looks empty too.
         let noPassword: Remark? = source.error(ifEmpty: [Options.users.description.key], so: "the web port has no password")
         let unprotected: [Remark] = [noPassword, hasTLS ? tls.flatMap(clientError) : plainTextError].compactMap(\.self)
-        guard unprotected.isEmpty else { throw ConfigurationMistakes(unprotected) }
+        guard unprotected.isEmpty else { throw ConfigurationErrors(unprotected) }
         return WebFile(path: path, tls: tls, users: users, headers: headers)
     }
 
@@ -65,7 +65,7 @@ struct WebFileReader {
     private mutating func readTLS() -> WebFile.TLS? {
         let certificate = readPEM(Options.certificate, orFile: Options.certificateFile, isNeeded: true)
         let key = readPEM(Options.key, orFile: Options.keyFile, isNeeded: true)
-        let authority = readPEM(Options.clientAuthority, orFile: Options.clientAuthorityFile, isNeeded: false)
+        let ca = readPEM(Options.clientCA, orFile: Options.clientCAFile, isNeeded: false)
         let clients = settings.value(of: Options.clientCertificates)
         let names = settings.values(of: Options.allowedClientNames) ?? []
         let minimum = settings.value(of: Options.minimumVersion)
@@ -80,20 +80,20 @@ struct WebFileReader {
         }
         guard let certificate, let key else { return nil }
         return WebFile.TLS(
-            certificate: certificate, key: key, clientAuthority: authority, clientCertificates: clients.value,
+            certificate: certificate, key: key, clientCA: ca, clientCertificates: clients.value,
             allowedClientNames: names.map(\.value), minimumVersion: minimum.value, maximumVersion: maximum.value, cipherSuites: suites,
             curves: curves)
     }
 
     /// Reports combinations of client certificate settings that would be ineffective or dangerous.
     private mutating func check(_ clients: WebFile.ClientCertificates, _ names: [Located<String>]) {
-        let hasAuthority = settings.isGiven(Options.clientAuthority) || settings.isGiven(Options.clientAuthorityFile)
-        if hasAuthority, !clients.isVerified {
+        let hasCA = settings.isGiven(Options.clientCA) || settings.isGiven(Options.clientCAFile)
+        if hasCA, !clients.isVerified {
             settings.note(
                 "\(path): tls_server_config.client_ca_file has no effect with client_auth_type \(clients.rawValue); allowed: "
                     + "RequireAndVerifyClientCert, VerifyClientCertIfGiven")
         }
-        if !hasAuthority, clients.isVerified {
+        if !hasCA, clients.isVerified {
             settings.note("\(path): tls_server_config.client_ca_file is missing; client_auth_type \(clients.rawValue) needs it")
         }
         if let name = names.first, !clients.isRequired {
@@ -144,12 +144,12 @@ struct WebFileReader {
             let hash = String(entry.value[colon...].dropFirst())
             if let end = name.firstIndex(of: ":"), let problem = BcryptHash.problem(of: hash) {
                 // Show the name only up to its first colon, because the rest may be part of a plaintext password that contains colons.
-                settings.note("\(entry.place): the password of \(MistakeText.quoted(String(name[..<end]))) \(problem)")
+                settings.note("\(entry.place): the password of \(ErrorText.quoted(String(name[..<end]))) \(problem)")
             } else if name.isEmpty || name.contains(":") {
-                settings.note("\(entry.place): \(MistakeText.quoted(name)) is not a user's name; allowed: a text without a colon")
+                settings.note("\(entry.place): \(ErrorText.quoted(name)) is not a user's name; allowed: a text without a colon")
             } else if let problem = BcryptHash.problem(of: hash) {
                 // The hash itself stays out of logs.
-                settings.note("\(entry.place): the password of \(MistakeText.quoted(name)) \(problem)")
+                settings.note("\(entry.place): the password of \(ErrorText.quoted(name)) \(problem)")
             } else {
                 users[name] = hash
             }

@@ -7,13 +7,13 @@ import Remarks
 /// exception.
 struct YAMLSource {
     private(set) var settings: [String: [Located<String>]] = [:]
-    private(set) var mistakes: [Remark] = []
+    private(set) var errors: [Remark] = []
     /// The options and sections that are written without a value, in any way.
     private var emptyKeys: [String: SettingPlace] = [:]
     private let path: String
     private let options: [OptionDescription]
 
-    private static let maximumMistakes = 50
+    private static let maximumErrors = 50
     private static let maximumListElements = 4_096
 
     /// Parses the file, and collects its settings and errors.
@@ -33,11 +33,11 @@ struct YAMLSource {
             }
             read(document.root, "")
             if isFull {
-                mistakes.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors"))
+                errors.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors"))
             }
         } catch {
             let place = error.place ?? .start
-            mistakes.append(Remark(.finding, at: Remark.Place(path, at: place), error.text))
+            errors.append(Remark(.finding, at: Remark.Place(path, at: place), error.text))
         }
     }
 
@@ -47,7 +47,7 @@ struct YAMLSource {
         keys.compactMap { emptyKeys[$0] }.first?.remark("is empty, so \(consequence); give it a value, or remove the key")
     }
 
-    private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
+    private var isFull: Bool { errors.count >= Self.maximumErrors }
 
     private mutating func read(_ node: DocumentNode, _ prefix: String) {
         switch node.content {
@@ -56,10 +56,10 @@ struct YAMLSource {
         case .nothing, .text(""): break
         case .list(let elements) where elements.isEmpty: break
         case .text(let text) where text.contains(":"):
-            mistakes.append(Remark(.finding, at: Remark.Place(path, at: node.place), "a space is missing after the colon"))
+            errors.append(Remark(.finding, at: Remark.Place(path, at: node.place), "a space is missing after the colon"))
         case .text, .list:
             let key = prefix.isEmpty ? "the file" : prefix
-            mistakes.append(place(node.place, key).remark("holds a value; allowed: keys with values, such as cluster.name: default"))
+            errors.append(place(node.place, key).remark("holds a value; allowed: keys with values, such as cluster.name: default"))
         }
     }
 
@@ -73,16 +73,16 @@ struct YAMLSource {
             read(entry.value, key)
             if settings.count == formerCount { emptyKeys[lowercased] = place(entry.place, key) }
         } else {
-            mistakes.append(unknownKey(key, entry.place))
+            errors.append(unknownKey(key, entry.place))
         }
     }
 
     private mutating func add(_ option: OptionDescription, _ entry: DocumentEntry) {
         guard settings[option.key] == nil else {
-            mistakes.append(place(entry.place, option.key).remark("is given more than once; allowed: once"))
+            errors.append(place(entry.place, option.key).remark("is given more than once; allowed: once"))
             return
         }
-        let (valuePlace, formerMistakes) = (place(entry.value.place, option.key), mistakes.count)
+        let (valuePlace, formerErrorCount) = (place(entry.value.place, option.key), errors.count)
         var values: [Located<String>] = []
         switch entry.value.content {
         case .nothing, .text(""): break
@@ -96,15 +96,15 @@ struct YAMLSource {
         case .text(let text) where option.shape != .map:
             let texts = option.isList ? ListText.split(text) : [text]
             values = texts.prefix(Self.maximumListElements + 1).map { Located(value: $0, place: valuePlace) }
-        case .text: mistakes.append(place(entry.place, option.key).remark("has no value; allowed: \(Self.form(of: option))"))
-        case .map, .list: mistakes.append(valuePlace.remark("is not one value; allowed: \(Self.form(of: option))"))
+        case .text: errors.append(place(entry.place, option.key).remark("has no value; allowed: \(Self.form(of: option))"))
+        case .map, .list: errors.append(valuePlace.remark("is not one value; allowed: \(Self.form(of: option))"))
         }
         if option.isList, values.count > Self.maximumListElements {
-            mistakes.append(valuePlace.remark("has too many values; allowed: at most \(Self.maximumListElements)"))
+            errors.append(valuePlace.remark("has too many values; allowed: at most \(Self.maximumListElements)"))
             values = []
         }
         if values.isEmpty { emptyKeys[option.key] = place(entry.place, option.key) }
-        if !values.isEmpty || mistakes.count > formerMistakes { settings[option.key] = values }
+        if !values.isEmpty || errors.count > formerErrorCount { settings[option.key] = values }
     }
 
     /// Returns the text of a list element, or `name:value` for a map entry. Records an error if the element is not a single value.
@@ -112,7 +112,7 @@ struct YAMLSource {
         guard !isFull else { return nil }
         let place = place(element.place, option.key)
         if case .text(let text) = element.content { return Located(value: name.map { "\($0):\(text)" } ?? text, place: place) }
-        mistakes.append(
+        errors.append(
             name == nil
                 ? place.remark("an element of the list is not one value; allowed: \(option.placeholder)")
                 : place.remark("is not a name with one value; allowed: \(Self.form(of: option))"))
@@ -130,7 +130,7 @@ struct YAMLSource {
     }
 
     private func place(_ position: TextPlace, _ key: String) -> SettingPlace {
-        .file(path: path, position: position, key: MistakeText.plain(key))
+        .file(path: path, position: position, key: ErrorText.plain(key))
     }
 
     private static func form(of option: OptionDescription) -> String {

@@ -118,7 +118,7 @@ public final class ClusterTransport: Sendable {
     /// Waits for the disk, so it must not be called on an event loop.
     ///
     /// - Returns: whether the files have changed.
-    /// - Throws: `TransportConfigurationError`, naming the file that cannot be used. The former certificates stay in force.
+    /// - Throws: `TransportConfigurationError`, naming the file that cannot be used. The former certificates stay active.
     @discardableResult
     public func reloadCertificates() throws(TransportConfigurationError) -> Bool {
         guard case .mutualTLS(let files) = configuration.security else { return false }

@@ -28,7 +28,7 @@ final class NameBook: @unchecked Sendable {
     private static let checkInterval: Duration = .seconds(15)
 
     /// The addresses of a name.
-    struct Answer: Equatable {
+    struct Response: Equatable {
         var addresses: [SocketAddress]
         /// Why the lookup has failed, or nil. After a failure, `addresses` has the last known ones, if any.
         var failure: HostLookupFailure?
@@ -46,7 +46,7 @@ final class NameBook: @unchecked Sendable {
     private struct WaitingDial {
         let number: UInt64
         let expiry: IOLoop.Timer
-        let answer: (Answer) -> Void
+        let completion: (Response) -> Void
     }
 
     init(executor: LoopExecutor, lookUp: @escaping HostLookup) {
@@ -58,22 +58,22 @@ final class NameBook: @unchecked Sendable {
     ///
     /// - Parameters:
     ///   - timeout: the timeout for a name that has no known address.
-    ///   - answer: called once, perhaps before this call returns.
-    func find(_ host: String, within timeout: Duration, answer: @escaping (Answer) -> Void) {
+    ///   - completion: called once, perhaps before this call returns.
+    func find(_ host: String, within timeout: Duration, completion: @escaping (Response) -> Void) {
         let known = names[host]?.known ?? []
         guard let began = names[host]?.lookupBegan ?? beginLookup(of: host) else {
-            return answer(Answer(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are in flight")))
+            return completion(Response(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are in flight")))
         }
         let now = SuspendingClock.now
         let deadline = known.isEmpty ? now + timeout : began + NameBook.timeoutWithKnownNames
-        guard deadline > now else { return answer(Answer(addresses: known, failure: .noAnswer)) }
+        guard deadline > now else { return completion(Response(addresses: known, failure: .noResponse)) }
         lastNumber += 1
         let number = lastNumber
         let expiry = executor.loop.schedule(after: deadline - now) { [self] in giveUp(number, host) }
-        names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
+        names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, completion: completion))
     }
 
-    /// Whether the last lookup found that the name does not exist. A lookup that got no answer does not count. If no lookup has ended
+    /// Whether the last lookup found that the name does not exist. A lookup that got no response does not count. If no lookup has ended
     /// recently, this call also starts one, but does not wait for the result.
     func isDenied(_ host: String) -> Bool {
         let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
@@ -111,26 +111,26 @@ final class NameBook: @unchecked Sendable {
         let dials = name.dials
         name.dials = []
         name.lookupBegan = nil
-        let answer: Answer
+        let response: Response
         switch result {
         case .success(let addresses):
             name.known = addresses
-            answer = Answer(addresses: addresses)
-        case .failure(let failure): answer = Answer(addresses: name.known, failure: failure)
+            response = Response(addresses: addresses)
+        case .failure(let failure): response = Response(addresses: name.known, failure: failure)
         }
         name.lookupEnded = .now
-        if answer.failure != .noAnswer { name.isDenied = answer.failure == .notFound }
+        if response.failure != .noResponse { name.isDenied = response.failure == .notFound }
         names[host] = name
         for dial in dials {
             executor.loop.cancel(dial.expiry)
-            dial.answer(answer)
+            dial.completion(response)
         }
     }
 
     private func giveUp(_ number: UInt64, _ host: String) {
         guard let name = names[host], let position = name.dials.firstIndex(where: { $0.number == number }) else { return }
         names[host]?.dials.remove(at: position)
-        name.dials[position].answer(Answer(addresses: name.known, failure: .noAnswer))
+        name.dials[position].completion(Response(addresses: name.known, failure: .noResponse))
     }
 
     /// Empties a full cache, except for the names that are being looked up. The limit is needed because non-members can advertise any

@@ -16,18 +16,18 @@ extension PeerLink {
         }
         if let address = place.socketAddress { return connect(to: [address], of: place) }
         let attempt = attempt
-        core.names.find(place.host, within: core.configuration.timing.connect) { [self] answer in
+        core.names.find(place.host, within: core.configuration.timing.connect) { [self] response in
             guard attempt == self.attempt, case .dialling = state else { return }
-            found(answer, of: place)
+            found(response, of: place)
         }
     }
 
-    private func found(_ answer: NameBook.Answer, of place: HostPort) {
-        guard answer.addresses.isEmpty else { return connect(to: answer.addresses, of: place) }
+    private func found(_ response: NameBook.Response, of place: HostPort) {
+        guard response.addresses.isEmpty else { return connect(to: response.addresses, of: place) }
         // The name does not resolve, so dial the IP address from which the peer has connected to this node. Do not do that if another link
         // already reaches the peer. Otherwise the broken name would seem to work, and the cluster would keep it as the peer's address.
         guard id.flatMap(core.link(to:))?.openHello == nil, let source = core.sourceAddress(of: id) else {
-            return brokeOff("\(answer.failure ?? .notFound)")
+            return brokeOff("\(response.failure ?? .notFound)")
         }
         connect(to: [source], of: place, isGuess: true)
     }

@@ -52,7 +52,7 @@ extension PeerLink {
     /// Handles the peer's response to one of this link's pings.
     ///
     /// - Returns: the round-trip time, or nil if the pong matches no recent ping.
-    func answered(_ pong: Pong) -> Duration? {
+    func responded(_ pong: Pong) -> Duration? {
         guard let elapsed = pings.end(pong.sequence, at: core.loop.now) else { return nil }
         guard case .open(let connection, _) = state else { return elapsed }
         roundTrip = elapsed

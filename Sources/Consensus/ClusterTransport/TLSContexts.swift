@@ -20,7 +20,7 @@ struct TLSContexts: Sendable {
 
     init(_ contents: TLSContents, of files: TransportSecurity.TLSFiles, hello: Hello) throws(TransportConfigurationError) {
         let chain = try TLSContexts.certificates(contents.certificate, of: files.certificate)
-        let authorities = try TLSContexts.certificates(contents.authority, of: files.authority)
+        let certificateAuthorities = try TLSContexts.certificates(contents.ca, of: files.ca)
         guard let leaf = chain.first else { throw .unusableFile(path: files.certificate, problem: TLSContexts.noCertificate) }
         let expected = CertificateNames.node(hello.memberName, cluster: hello.clusterName)
         let found = CertificateIdentity.uris(of: leaf.der)
@@ -29,14 +29,14 @@ struct TLSContexts: Sendable {
         server = try TLSContexts.context(TLSSettings(role: .server), with: contents, of: files)
         client = try TLSContexts.context(TLSSettings(role: .client), with: contents, of: files)
         self.contents = contents
-        term = CertificateTerm(chain: chain, authorities: authorities)
+        term = CertificateTerm(chain: chain, certificateAuthorities: certificateAuthorities)
     }
 
     private static func context(
         _ settings: TLSSettings, with contents: TLSContents, of files: TransportSecurity.TLSFiles
     ) throws(TransportConfigurationError) -> TLSContext {
         var settings = settings
-        (settings.chain, settings.key, settings.authorities) = (contents.certificate, contents.key, contents.authority)
+        (settings.chain, settings.key, settings.certificateAuthorities) = (contents.certificate, contents.key, contents.ca)
         settings.minimumVersion = .tls12
         // Verify only the chain here. The certificate names a member, not a host, and that name is checked against the hello.
         settings.peerCertificates = .verified
@@ -45,7 +45,7 @@ struct TLSContexts: Sendable {
         } catch {
             switch error {
             case .noCertificate: throw .unusableFile(path: files.certificate, problem: noCertificate)
-            case .noAuthority: throw .unusableFile(path: files.authority, problem: noCertificate)
+            case .noCA: throw .unusableFile(path: files.ca, problem: noCertificate)
             case .unusableKey:
                 throw .unusableFile(path: files.key, problem: "contains no private key that can be used; one with a passphrase cannot")
             case .foreignKey:
@@ -77,10 +77,10 @@ extension TLSContents {
     /// Checks that the other members would accept the certificate in these contents, assuming that they trust the same CA.
     func checkAcceptance(of files: TransportSecurity.TLSFiles) throws(TransportConfigurationError) {
         let chain = String(decoding: certificate, as: UTF8.self)
-        switch CertificateAcceptance(ofChain: chain, by: String(decoding: authority, as: UTF8.self)) {
+        switch CertificateAcceptance(ofChain: chain, by: String(decoding: ca, as: UTF8.self)) {
         case .accepted: return
         case .foreign:
-            throw .unusableFile(path: files.certificate, problem: "this certificate was not issued by the CA in \(files.authority)")
+            throw .unusableFile(path: files.certificate, problem: "this certificate was not issued by the CA in \(files.ca)")
         case .refused(let reason):
             throw .unusableFile(path: files.certificate, problem: "other members would refuse it: \(reason)")
         }
@@ -91,13 +91,13 @@ extension TLSContents {
 struct TLSContents: Equatable, Sendable {
     let certificate: [UInt8]
     let key: [UInt8]
-    let authority: [UInt8]
+    let ca: [UInt8]
 
     /// - Throws: `unusableFile` naming the file that cannot be read.
     init(_ files: TransportSecurity.TLSFiles) throws(TransportConfigurationError) {
         certificate = try TLSContents.read(files.certificate)
         key = try TLSContents.read(files.key)
-        authority = try TLSContents.read(files.authority)
+        ca = try TLSContents.read(files.ca)
     }
 
     /// The largest file that is read.

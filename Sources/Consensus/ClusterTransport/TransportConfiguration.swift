@@ -126,12 +126,12 @@ public enum TransportSecurity: Equatable, Sendable {
         /// The certificate's private key.
         public var key: String
         /// The CA certificates against which the members' certificates are verified.
-        public var authority: String
+        public var ca: String
 
-        public init(certificate: String, key: String, authority: String) {
+        public init(certificate: String, key: String, ca: String) {
             self.certificate = certificate
             self.key = key
-            self.authority = authority
+            self.ca = ca
         }
     }
 }

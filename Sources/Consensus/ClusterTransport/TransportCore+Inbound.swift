@@ -83,7 +83,7 @@ extension TransportCore {
         case .ping(let ping):
             link?.send(.pong(Pong(to: ping)))
             emit(.pinged(connection.id, waitsToHeal: ping.waitsToHeal))
-        case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
+        case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.responded(pong)))
         case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply, .timeline, .moves:
             emit(.frame(frame, on: connection.id))
         case .padding: return

@@ -16,7 +16,7 @@ package struct WaitingList {
     package var keepsStoredAddress: Bool = false
 
     private static let untried = "not reached yet"
-    static let founds =
+    static let bootstrapNote =
         "it bootstraps the cluster when all of its --cluster.initial-members have responded. "
         + "That member's status names those that it lacks. Check that this node is among them"
     private static let elsewhere =
@@ -33,7 +33,7 @@ package struct WaitingList {
     /// The nodes to wait for before the cluster is bootstrapped: the initial members, and then the further nodes in `--cluster.join`.
     ///
     /// - Parameter others: the nodes in both options, without this node.
-    package func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
+    package func bootstrapping(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
         let further: [WaitingDocument] = others.filter { bootstrap.awaitedAddresses.contains($0.address) }.map { other in
             var waiting: WaitingDocument = document(other) { _ in WaitingList.untried }
             waiting.advice = waiting.advice ?? joinAdvice
@@ -63,9 +63,9 @@ package struct WaitingList {
                 return waiting
             }
         }
-        let founder = others.min { ($0.name ?? "") < ($1.name ?? "") }
-        guard let founder, let name = founder.name, name < own.name else { return [] }
-        return [document(founder) { _ in WaitingList.founds }]
+        let lowest = others.min { ($0.name ?? "") < ($1.name ?? "") }
+        guard let lowest, let name = lowest.name, name < own.name else { return [] }
+        return [document(lowest) { _ in WaitingList.bootstrapNote }]
     }
 
     /// The nodes to wait for while this node asks to join. These are the nodes in `others` that it has reached, or all of `others` if it

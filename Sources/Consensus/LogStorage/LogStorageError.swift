@@ -29,9 +29,9 @@ extension LogStorageError: CustomStringConvertible {
         case .cannotWrite(let file, let reason): return "\(file): cannot be written: \(reason)"
         case .damaged(let file, let reason, _): return "\(file): damaged, not used and not changed: \(reason). See docs/recovery.md"
         case .otherCluster(let file, let found, let expected):
-            return "\(file): contains data of the cluster \"\(found)\", not of \"\(expected)\". \(wayOut("--cluster.name", found))"
+            return "\(file): contains data of the cluster \"\(found)\", not of \"\(expected)\". \(remedy("--cluster.name", found))"
         case .otherMember(let file, let found, let expected):
-            return "\(file): contains data of the member \"\(found)\", not of \"\(expected)\". \(wayOut("--cluster.member", found))"
+            return "\(file): contains data of the member \"\(found)\", not of \"\(expected)\". \(remedy("--cluster.member", found))"
         case .newerFormat(let file, let found, let supported):
             return "\(file): has format \(found), and this version reads up to \(supported): made by a later version"
         case .impossibleWrite(let file, let reason): return "\(file): impossible write: \(reason)"
@@ -39,7 +39,7 @@ extension LogStorageError: CustomStringConvertible {
         }
     }
 
-    private func wayOut(_ flag: String, _ stored: String) -> String {
+    private func remedy(_ flag: String, _ stored: String) -> String {
         "To keep its targets and history, use \(flag)=\(stored), and that name in any certificate. A single node grows as in "
             + "docs/operating.md#from-one-node-to-three. If the store is not this node's, give this node a --storage.path of its own"
     }

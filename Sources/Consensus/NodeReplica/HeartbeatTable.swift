@@ -9,7 +9,7 @@ struct HeartbeatTable: Equatable, Sendable {
         /// The unacknowledged heartbeats, oldest first. There are several if the round trip is longer than the heartbeat interval.
         var inFlight: [Sent] = []
         /// When the wait for a reply began. Each whole heartbeat interval without a reply counts as one heartbeat failure.
-        var unansweredSince: MonotonicInstant?
+        var pendingSince: MonotonicInstant?
     }
 
     private struct Sent: Equatable, Sendable {
@@ -23,21 +23,21 @@ struct HeartbeatTable: Equatable, Sendable {
     mutating func sent(round: UInt64, to peer: NodeID, at now: MonotonicInstant, interval: Duration, counters: inout ReplicaCounters) {
         counters.heartbeats[peer, default: 0] += 1
         var entry: Pending = pending[peer] ?? Pending()
-        if let since = entry.unansweredSince, now - since >= interval {
+        if let since = entry.pendingSince, now - since >= interval {
             counters.heartbeatFailures[peer, default: 0] += 1
-            entry.unansweredSince = now
+            entry.pendingSince = now
         }
         if entry.inFlight.count < Self.maximumInFlight { entry.inFlight.append(Sent(round: round, at: now)) }
         // On a link with a long round trip, replies arrive unevenly. Start the wait later there, so that a gap between two replies does not
         // count as a failure.
         let allowance: Duration = max(.zero, (counters.heartbeatRoundTrip[peer] ?? .zero) * 2 - interval)
-        entry.unansweredSince = entry.unansweredSince ?? now + allowance
+        entry.pendingSince = entry.pendingSince ?? now + allowance
         pending[peer] = entry
     }
 
-    mutating func answered(round: UInt64, by peer: NodeID, at now: MonotonicInstant, counters: inout ReplicaCounters) {
+    mutating func responded(round: UInt64, by peer: NodeID, at now: MonotonicInstant, counters: inout ReplicaCounters) {
         guard var entry = pending[peer] else { return }
-        entry.unansweredSince = nil
+        entry.pendingSince = nil
         if let sent = entry.inFlight.last(where: { $0.round == round }) { counters.heartbeatRoundTrip[peer] = now - sent.at }
         entry.inFlight.removeAll { $0.round <= round }
         pending[peer] = entry

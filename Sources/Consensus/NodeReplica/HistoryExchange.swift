@@ -54,15 +54,15 @@ struct HistoryExchange: Sendable {
 
     /// The history message to attach to a heartbeat or its reply.
     ///
-    /// - Parameter answeredThrough: the send time of the last ping that the peer has responded to. A request is repeated by this time
+    /// - Parameter respondedThrough: the send time of the last ping that the peer has responded to. A request is repeated by this time
     ///   instead of `now`, because this time stands still while a requested part is still in transit.
-    mutating func message(for peer: NodeID, answeredThrough: MonotonicInstant, at now: MonotonicInstant) -> HistoryMessage? {
+    mutating func message(for peer: NodeID, respondedThrough: MonotonicInstant, at now: MonotonicInstant) -> HistoryMessage? {
         expire(at: now)
         guard let mark = marks.last else { return nil }
         var message = HistoryMessage(mark: mark, part: owed[peer])
         owed[peer] = nil
         if let fetch, fetch.donor == peer, !fetch.isComplete,
-            fetch.askedAt.map({ answeredThrough >= $0 + heartbeatInterval * HistoryExchange.repeatAfter }) ?? true
+            fetch.askedAt.map({ respondedThrough >= $0 + heartbeatInterval * HistoryExchange.repeatAfter }) ?? true
         {
             message.request = HistoryMessage.Request(earliest: fetch.viewIndex, offset: fetch.archive.count)
             self.fetch?.askedAt = now
@@ -77,7 +77,7 @@ struct HistoryExchange: Sendable {
     mutating func received(
         _ message: HistoryMessage, from peer: NodeID, _ view: ClusterHealthView, at index: LogIndex, now: MonotonicInstant
     ) {
-        if let request = message.request { answer(request, of: peer, view, at: index, now: now) }
+        if let request = message.request { respond(request, of: peer, view, at: index, now: now) }
         if let part = message.part, fetch?.donor == peer { take(part, at: now) }
         guard fetch == nil, pausedUntil.map({ now >= $0 }) ?? true, let own = marks.last(where: { $0.index == message.mark.index }),
             own.coverage < message.mark.coverage
@@ -108,7 +108,7 @@ struct HistoryExchange: Sendable {
     /// Drops the fetch and the marks, because a snapshot has replaced the view.
     mutating func restored() { (fetch, marks) = (nil, []) }
 
-    private mutating func answer(
+    private mutating func respond(
         _ request: HistoryMessage.Request, of peer: NodeID, _ view: ClusterHealthView, at index: LogIndex, now: MonotonicInstant
     ) {
         if offer.map({ $0.index < request.earliest }) ?? true {

@@ -61,7 +61,7 @@ extension Replica {
     mutating func finished(_ outcome: Job.Outcome) {
         switch outcome.value {
         case .applied(let result, let newView): applied(result, newView)
-        case .drafted(let draft): wishes.drafted(draft)
+        case .drafted(let draft): targetSetQueue.drafted(draft)
         case .compared: break
         }
     }

@@ -46,13 +46,13 @@ extension Replica {
         if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
         digestView(at: entry.index)
         for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
-            effects.append(.answerRequest(ticket: ticket, outcome))
+            effects.append(.respondToRequest(ticket: ticket, outcome))
         }
     }
 
     private mutating func targetsOrMembersChanged() {
         planners?.targetsOrMembersChanged()
-        wishes.discardDraft()
+        targetSetQueue.discardDraft()
     }
 
     private mutating func note(_ round: HealthRound, _ outcome: ClusterHealthView.ApplyOutcome, of entry: LogEntry) {

@@ -18,7 +18,7 @@ extension Replica {
 
     mutating func written(_ number: WriteNumber, duration: Duration) {
         let batch = gate.confirmed(number)
-        invariant(batch != nil, "write \(number) was confirmed, but another one is under way")
+        invariant(batch != nil, "write \(number) was confirmed, but another one is in flight")
         counters.syncDuration.record(duration)
         if let batch { release(batch) }
     }
@@ -50,7 +50,7 @@ extension Replica {
     }
 
     private mutating func historyMessage(for peer: NodeID) -> HistoryMessage? {
-        history.message(for: peer, answeredThrough: links.deliveredThrough(peer) ?? now, at: now)
+        history.message(for: peer, respondedThrough: links.deliveredThrough(peer) ?? now, at: now)
     }
 
     private mutating func attachment(for outbound: OutboundMessage) -> HealthAttachment {

@@ -5,7 +5,7 @@ extension Replica {
     mutating func received(_ message: Message, health: HealthAttachment?, from sender: NodeID) {
         contact(sender, roundTrip: nil)
         if case .heartbeatReply(let reply) = message.body, message.term == raft.currentTerm, raft.isLeader, isMember(sender) {
-            heartbeats.answered(round: reply.round, by: sender, at: now, counters: &counters)
+            heartbeats.responded(round: reply.round, by: sender, at: now, counters: &counters)
             if let health { note(health, of: sender) }
         }
         raft.receive(message, from: sender, now: now)

@@ -71,7 +71,7 @@ extension Replica {
             let index = try raft.proposeMembership(change, now: now)
             requests.proposed(ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: ended)
         } catch {
-            effects.append(.answerRequest(ticket: ticket, .membershipRefused(error)))
+            effects.append(.respondToRequest(ticket: ticket, .membershipRefused(error)))
         }
     }
 
@@ -79,12 +79,12 @@ extension Replica {
     /// leader keeps no state for it.
     mutating func join(_ newcomer: Membership.Member, ticket: UInt64) {
         guard raft.isLeader, let membership = raft.membership else {
-            return effects.append(.answerRequest(ticket: ticket, .membershipRefused(.notLeader)))
+            return effects.append(.respondToRequest(ticket: ticket, .membershipRefused(.notLeader)))
         }
         guard let member = membership.member(newcomer.id) else { return changeMembership(.add(newcomer), ticket: ticket) }
         switch member.role {
         case .learner where raft.hasCaughtUp(member.id): changeMembership(.promote(member.id), ticket: ticket)
-        case .learner, .voter: effects.append(.answerRequest(ticket: ticket, .joined))
+        case .learner, .voter: effects.append(.respondToRequest(ticket: ticket, .joined))
         }
     }
 
@@ -93,24 +93,24 @@ extension Replica {
             try raft.transferLeadership(to: target, now: now)
             requests.transferring(ticket)
         } catch {
-            effects.append(.answerRequest(ticket: ticket, .transferRefused(error)))
+            effects.append(.respondToRequest(ticket: ticket, .transferRefused(error)))
         }
     }
 
     /// Fails the transfer requests if the transfer has ended and this node still leads.
-    mutating func answerFailedTransfers() {
+    mutating func respondToFailedTransfers() {
         guard requests.hasTransfers, raft.isLeader, !raft.isTransferring else { return }
-        for ticket in requests.takeTransfers() { effects.append(.answerRequest(ticket: ticket, .transferFailed)) }
+        for ticket in requests.takeTransfers() { effects.append(.respondToRequest(ticket: ticket, .transferFailed)) }
     }
 
     /// Responds to the open requests when this node steps down. If it steps down because a committed change has removed it from the
     /// cluster, requests that are already in the log stay open. They get their response when their entries are applied.
-    mutating func answerRequestsOnStepDown(_ reason: StepDownReason) {
+    mutating func respondToRequestsOnStepDown(_ reason: StepDownReason) {
         for ticket in requests.takeTransfers() {
-            effects.append(.answerRequest(ticket: ticket, reason == .transferred ? .transferred : .leadershipLost))
+            effects.append(.respondToRequest(ticket: ticket, reason == .transferred ? .transferred : .leadershipLost))
         }
-        for ticket in wishes.takeAll() { effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
+        for ticket in targetSetQueue.takeAll() { effects.append(.respondToRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
         guard reason != .removed else { return }
-        for ticket in requests.takeChanges() { effects.append(.answerRequest(ticket: ticket, .leadershipLost)) }
+        for ticket in requests.takeChanges() { effects.append(.respondToRequest(ticket: ticket, .leadershipLost)) }
     }
 }

@@ -10,7 +10,7 @@ extension Replica {
         case .becameLeader: startLeading()
         case .steppedDown(_, let reason):
             stopLeading()
-            answerRequestsOnStepDown(reason)
+            respondToRequestsOnStepDown(reason)
         case .membershipChanged(let membership): membershipChanged(membership)
         case .departed: mayDropPeers = true
         case .leaderChanged: (mayDropPeers, toldTolerance) = (true, nil)
@@ -38,7 +38,7 @@ extension Replica {
         planners = nil
         age.stoppedLeading()
         heartbeats.reset()
-        proofs.leadershipLost()
+        leadershipChecks.leadershipLost()
     }
 
     mutating func membershipChanged(_ membership: Membership) {
@@ -98,13 +98,13 @@ extension Replica {
             clock.proposed(round.clusterTime, at: instant)
             age.proposed(index, at: instant)
             ownRound = LogPosition(index: index, term: raft.currentTerm)
-            if let wish = targetSet?.wish {
-                wishes.removeFirst()
-                requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
+            if let queued = targetSet?.queued {
+                targetSetQueue.removeFirst()
+                requests.proposed(queued.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: queued.ending?.summary)
             }
         } catch {
             // The Raft core has already counted the refusal. The round is planned again at the next deadline.
-            if let targetSet { targetSetNotProposed(error, targetSet.wish) }
+            if let targetSet { targetSetNotProposed(error, targetSet.queued) }
         }
     }
 

@@ -7,9 +7,9 @@ import WireFormat
 /// The part of the next round that concerns targets, as the leader has planned it.
 struct PlannedTargetSet {
     let part: TargetSetRound
-    /// The encoded form of `part`. This property and `wish` are set only if `part` carries out a queued `TargetSetCommand`.
+    /// The encoded form of `part`. This property and `queued` are set only if `part` carries out a queued `TargetSetCommand`.
     var encoded: HealthRoundCoding.EncodedTargetSet?
-    var wish: TargetSetWishes.Wish?
+    var queued: TargetSetQueue.Item?
 }
 
 extension Replica {
@@ -20,32 +20,32 @@ extension Replica {
     }
 
     mutating func changeTargetSet(_ command: TargetSetCommand, ticket: UInt64) {
-        guard raft.isLeader else { return effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
-        guard wishes.add(TargetSetWishes.Wish(ticket: ticket, command: command)) else {
-            return effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.tooMany)))
+        guard raft.isLeader else { return effects.append(.respondToRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
+        guard targetSetQueue.add(TargetSetQueue.Item(ticket: ticket, command: command)) else {
+            return effects.append(.respondToRequest(ticket: ticket, .targetSetRefused(.tooMany)))
         }
     }
 
     /// Plans the part of the next round that concerns targets. Returns nil if no change is ready, or if a command has just caused a
     /// membership change, which the round must wait for.
     mutating func planTargetSet(at time: ClusterTime) -> PlannedTargetSet? {
-        let verdictsFirst = wishes.hadTurn
-        wishes.hadTurn = false
+        let verdictsFirst = targetSetQueue.hadTurn
+        targetSetQueue.hadTurn = false
         if verdictsFirst, let verdicts = planners?.planVerdicts(view, time: time, at: moment) { return PlannedTargetSet(part: verdicts) }
-        while var wish = wishes.first, let draft = draft(of: wish.command, at: time) {
+        while var queued = targetSetQueue.first, let draft = draft(of: queued.command, at: time) {
             switch draft {
             case .change(let part, let encoded, let ending):
-                (wishes.hadTurn, wish.ending) = (true, ending)
-                return PlannedTargetSet(part: part, encoded: encoded, wish: wish)
+                (targetSetQueue.hadTurn, queued.ending) = (true, ending)
+                return PlannedTargetSet(part: part, encoded: encoded, queued: queued)
             case .unchanged(let ending):
                 if let member = ending?.member {
-                    changeMembership(.maintain(member, nil), ticket: wish.ticket, ended: ending?.summary)
+                    changeMembership(.maintain(member, nil), ticket: queued.ticket, ended: ending?.summary)
                 } else {
-                    effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
+                    effects.append(.respondToRequest(ticket: queued.ticket, .unchanged))
                 }
-            case .refused(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(refusal)))
+            case .refused(let refusal): effects.append(.respondToRequest(ticket: queued.ticket, .targetSetRefused(refusal)))
             }
-            wishes.removeFirst()
+            targetSetQueue.removeFirst()
             guard mayPlan else { return nil }
         }
         if !verdictsFirst, let verdicts = planners?.planVerdicts(view, time: time, at: moment) { return PlannedTargetSet(part: verdicts) }
@@ -73,24 +73,24 @@ extension Replica {
     /// proposing rounds with verdicts meanwhile.
     private mutating func draft(of command: TargetSetCommand, at time: ClusterTime) -> TargetSetDraft? {
         if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
-        if let finished = wishes.takeDraft() { return finished }
-        guard !wishes.isDrafting else { return nil }
+        if let finished = targetSetQueue.takeDraft() { return finished }
+        guard !targetSetQueue.isDrafting else { return nil }
         if case .poll(let report) = command, planners?.admits(report, view: view, at: moment) != true { return .unchanged(nil) }
         if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .unchanged(nil) }
         let request: TargetSetDraft.Request = TargetSetDraft.Request(
             command: command, view: view, members: raft.membership, time: time, wall: moment.wall)
         guard isLong(command.list) else { return TargetSetDraft(request) }
-        wishes.beginDrafting()
+        targetSetQueue.beginDrafting()
         effects.append(.run(Job(.draft(request))))
         return nil
     }
 
     /// Called when the Raft core has refused to propose a round with a `TargetSetRound`. If the entry was too large, the command that the
-    /// round carried (`wish`) fails. After any other refusal, the command stays in the queue and is retried.
-    mutating func targetSetNotProposed(_ refusal: ProposalRefusal, _ wish: TargetSetWishes.Wish?) {
+    /// round carried (`queued`) fails. After any other refusal, the command stays in the queue and is retried.
+    mutating func targetSetNotProposed(_ refusal: ProposalRefusal, _ queued: TargetSetQueue.Item?) {
         planners?.judgeAgain(at: moment.monotonic)
-        guard refusal == .tooLarge, let wish else { return }
-        wishes.removeFirst()
-        effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(.tooLarge)))
+        guard refusal == .tooLarge, let queued else { return }
+        targetSetQueue.removeFirst()
+        effects.append(.respondToRequest(ticket: queued.ticket, .targetSetRefused(.tooLarge)))
     }
 }

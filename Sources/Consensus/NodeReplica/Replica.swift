@@ -23,13 +23,13 @@ public struct Replica: Sendable {
 
     /// Present while this node leads.
     var planners: LeaderPlanners?
-    var wishes = TargetSetWishes()
+    var targetSetQueue = TargetSetQueue()
     /// The log position of the last round that this node has proposed.
     var ownRound: LogPosition?
     var age: ViewAge
     /// The failure tolerance that the leader's last heartbeat reported.
     var toldTolerance: FailureTolerance?
-    var proofs = ProofTable()
+    var leadershipChecks = LeadershipCheckTable()
     var requests = RequestTable()
     var digests = DigestTable()
     var history: HistoryExchange
@@ -113,8 +113,8 @@ public struct Replica: Sendable {
         case .sample(let sample): measured(sample)
         case .written(let number, let duration): written(number, duration: duration)
         case .deadline: raft.deadlineReached(now: now)
-        case .proofRequested(let ticket): requestProof(ticket: ticket)
-        case .proofAbandoned(let ticket): proofs.abandon(ticket)
+        case .leadershipCheckRequested(let ticket): requestLeadershipCheck(ticket: ticket)
+        case .leadershipCheckAbandoned(let ticket): leadershipChecks.abandon(ticket)
         case .bootstrap(let membership): bootstrap(membership)
         case .changeMembership(let change, let ticket): changeMembership(change, ticket: ticket)
         case .join(let newcomer, let ticket): join(newcomer, ticket: ticket)
@@ -123,7 +123,7 @@ public struct Replica: Sendable {
         case .changeTargetSet(let command, let ticket): changeTargetSet(command, ticket: ticket)
         case .requestAbandoned(let ticket):
             requests.abandon(ticket)
-            wishes.abandon(ticket)
+            targetSetQueue.abandon(ticket)
         case .snapshotEncoded(let snapshot): encoded(snapshot)
         case .finished(let outcome): finished(outcome)
         case .slept(let duration): age.woke(after: duration, at: now)
@@ -153,10 +153,10 @@ public struct Replica: Sendable {
         }
         drain()
         planRound()
-        askForWaitingProofs()
+        startWaitingLeadershipChecks()
         drain()
-        answerProofs()
-        answerFailedTransfers()
+        respondToLeadershipChecks()
+        respondToFailedTransfers()
         requestSnapshotIfDue()
         if isStale {
             isStale = false
@@ -192,7 +192,7 @@ public struct Replica: Sendable {
             if ready.write?.entries.isEmpty == false { readLoggedFloors() }
             applying.add(ready)
             applyCommitted()
-            for answer in ready.proofs { proofs.answered(answer) }
+            for result in ready.leadershipChecks { leadershipChecks.responded(result) }
             effects += ready.probes.map { .probe($0) }
             let stepped = passGate()
             if ready.isEmpty, !stepped { return }

@@ -16,7 +16,7 @@ public struct Moment: Equatable, Sendable {
 public enum ReplicaInput: Sendable {
     /// A Raft message, with the health data that the sender has attached.
     case received(Message, health: HealthAttachment?, from: NodeID)
-    /// Any sign of life that is not a consensus message, such as a ping or its answer.
+    /// Any sign of life that is not a consensus message, such as a ping or its response.
     case contact(NodeID, roundTrip: Duration?)
     /// A peer's hello or ping has arrived. `waitsToHeal` is true if the peer cannot take part yet, because its store was rolled back.
     case said(by: NodeID, waitsToHeal: Bool)
@@ -34,23 +34,23 @@ public enum ReplicaInput: Sendable {
     case written(WriteNumber, duration: Duration)
     /// The time that the latest `ReplicaEffect.setDeadline` asked for has come.
     case deadline
-    /// A caller requests a leadership check. The response is `ReplicaEffect.answerProof` with the same ticket.
-    case proofRequested(ticket: UInt64)
+    /// A caller requests a leadership check. The response is `ReplicaEffect.respondToLeadershipCheck` with the same ticket.
+    case leadershipCheckRequested(ticket: UInt64)
     /// The caller has stopped waiting for its leadership check.
-    case proofAbandoned(ticket: UInt64)
+    case leadershipCheckAbandoned(ticket: UInt64)
     /// Bootstraps a cluster with these members. It has no effect if this node already belongs to a cluster.
     case bootstrap(Membership)
-    /// An operator wants the configuration changed; answered by `ReplicaEffect.answerRequest` with the same ticket.
+    /// An operator wants the configuration changed. The response is `ReplicaEffect.respondToRequest` with the same ticket.
     case changeMembership(MembershipChange, ticket: UInt64)
     /// A node asks to be added, or promoted once it has caught up. It repeats the request until it is a voter. The response is
-    /// `ReplicaEffect.answerRequest`.
+    /// `ReplicaEffect.respondToRequest`.
     case join(Membership.Member, ticket: UInt64)
     /// An operator wants another node to lead. Nil chooses the most up-to-date voter that responds, preferably one not in maintenance. The
-    /// response is `ReplicaEffect.answerRequest`.
+    /// response is `ReplicaEffect.respondToRequest`.
     case transferLeadership(NodeID?, ticket: UInt64)
     /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
-    /// A node or an operator wants the target set changed. The response is `ReplicaEffect.answerRequest`.
+    /// A node or an operator wants the target set changed. The response is `ReplicaEffect.respondToRequest`.
     case changeTargetSet(TargetSetCommand, ticket: UInt64)
     /// The caller has stopped waiting for the response to its request.
     case requestAbandoned(ticket: UInt64)
@@ -81,9 +81,9 @@ public enum ReplicaEffect: Equatable, Sendable {
     case send(Message, health: HealthAttachment?, to: NodeID)
     /// Reset the timer, so that it delivers `ReplicaInput.deadline` at this time.
     case setDeadline(MonotonicInstant)
-    /// The response to `ReplicaInput.proofRequested`. If the leadership check passed, the outcome has a `ReplicaSnapshot` that was taken
-    /// after the check, at or above the read index.
-    case answerProof(ticket: UInt64, ProofOutcome)
+    /// The response to `ReplicaInput.leadershipCheckRequested`. If the leadership check passed, the outcome has a `ReplicaSnapshot` that
+    /// was taken after the check, at or above the read index.
+    case respondToLeadershipCheck(ticket: UInt64, LeadershipCheckOutcome)
     /// Publish the newest state for readers that need no leadership check.
     case publish(ReplicaSnapshot)
     /// Test the connection to this peer at once: ping the peer if it is connected, and dial it otherwise.
@@ -103,7 +103,7 @@ public enum ReplicaEffect: Equatable, Sendable {
     /// This leader was told to stop, and could not start a leadership transfer.
     case transferRefused(TransferRefusal)
     /// The response to the request with this ticket.
-    case answerRequest(ticket: UInt64, RequestOutcome)
+    case respondToRequest(ticket: UInt64, RequestOutcome)
     /// Encode the snapshot on another thread, then respond with `ReplicaInput.snapshotEncoded`. At most one is outstanding.
     case encodeSnapshot(SnapshotRequest)
     /// Run the job on another thread, then respond with `ReplicaInput.finished`.
@@ -130,15 +130,15 @@ public struct StorageBatch: Equatable, Sendable {
 }
 
 /// The result of a leadership check.
-public enum ProofOutcome: Equatable, Sendable {
+public enum LeadershipCheckOutcome: Equatable, Sendable {
     /// This node leads and its view is fresh: the view may be served from this snapshot.
-    case proven(ReplicaSnapshot)
+    case confirmed(ReplicaSnapshot)
     /// The view may not be served.
-    case failed(ProofFailure)
+    case failed(LeadershipCheckFailure)
 }
 
 /// Why a view may not be served; the label `reason` of `quorum_view_proof_failures_total`.
-public enum ProofFailure: String, Equatable, Sendable, CaseIterable {
+public enum LeadershipCheckFailure: String, Equatable, Sendable, CaseIterable {
     case notLeader = "not_leader"
     case leadershipLost = "leadership_lost"
     /// The check timed out before this leader had applied a round of its own term.

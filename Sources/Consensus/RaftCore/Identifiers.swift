@@ -86,12 +86,12 @@ public struct WriteNumber: Hashable, Comparable, Sendable, CustomStringConvertib
 }
 
 /// Identifies one request for a leadership check (ReadIndex). The IDs ascend within a process.
-public struct ProofID: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct LeadershipCheckID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
     public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
-    public static func < (lhs: ProofID, rhs: ProofID) -> Bool { lhs.rawValue < rhs.rawValue }
+    public static func < (lhs: LeadershipCheckID, rhs: LeadershipCheckID) -> Bool { lhs.rawValue < rhs.rawValue }
 
     public var description: String { String(rawValue) }
 }

@@ -85,9 +85,9 @@ extension RaftNode {
         decideElection()
     }
 
-    // MARK: Answering
+    // MARK: Responding
 
-    mutating func answerPreVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
+    mutating func respondToPreVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
         guard !isHeldBack else { return }
         let refusal: VoteRefusal?
         if candidateTerm <= term {
@@ -123,7 +123,7 @@ extension RaftNode {
         }
     }
 
-    mutating func answerVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
+    mutating func respondToVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
         guard !isHeldBack else { return }
         if candidateTerm < term { return send(.voteReply(VoteReply(refusal: .staleTerm)), to: sender) }
         // Refuse while a leader is alive, unless the request has the `transfer` flag and comes from a voter. Without the second condition,
@@ -234,7 +234,7 @@ extension RaftNode {
         let reason = cause == .higherTerm && state.transfer?.ordered == true ? .transferred : cause
         if let position = StepDownReason.allCases.firstIndex(of: reason) { counters.stepDowns[position] += 1 }
         output.facts.append(.steppedDown(term: term, reason: reason))
-        output.proofs += state.proofs.map { ProofAnswer(id: $0.id, result: .leadershipLost) }
+        output.leadershipChecks += state.leadershipChecks.map { LeadershipCheckResult(id: $0.id, result: .leadershipLost) }
     }
 
     /// Records which leader this node follows, and reports a change.

@@ -28,9 +28,9 @@ extension RaftNode {
             // Record a term that the voter has not reached. A granted pre-vote carries such a term. A refusal carries the voter's current
             // term, so take the next one.
             //
-            // A reply does not say which request it answers, so it may answer a request from before the rollback. That is safe only because
-            // a voter's messages arrive in order and at most once. Any vote or acknowledgement that this node has forgotten answered an
-            // earlier message from the voter. So the term of this reply is at least the term of that message.
+            // A reply does not say which request it belongs to, so it may respond to one from before the rollback. That is safe only
+            // because a voter's messages arrive in order and at most once. Any vote or acknowledgement that this node has forgotten
+            // responded to an earlier message from the voter. So the term of this reply is at least the term of that message.
             hearing.freeTerms[sender] = max(hearing.freeTerms[sender] ?? .zero, reply.granted ? message.term : message.term.next)
             healing = .listening(hearing)
         }

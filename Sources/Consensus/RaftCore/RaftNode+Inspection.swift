@@ -14,7 +14,7 @@ extension RaftNode {
         package var durableIndex: LogIndex
         package var uncommittedBytes: Int
         package var writesInFlight: Int
-        package var proofsWaiting: Int
+        package var leadershipChecksWaiting: Int
         package var electionsStarted: UInt64
         package var isTransferring: Bool
     }
@@ -24,7 +24,7 @@ extension RaftNode {
             hardState: hardState, isLeader: role.isLeader, leader: leader, commitIndex: commitIndex, handedOutIndex: handedOutIndex,
             firstLogIndex: log.firstIndex, lastLogIndex: log.lastIndex, durableIndex: durableIndex,
             uncommittedBytes: role.leading?.uncommittedBytes ?? 0, writesInFlight: writesInFlight.count,
-            proofsWaiting: role.leading?.proofs.count ?? 0, electionsStarted: counters.electionsStarted,
+            leadershipChecksWaiting: role.leading?.leadershipChecks.count ?? 0, electionsStarted: counters.electionsStarted,
             isTransferring: isTransferring)
     }
 

@@ -1,27 +1,28 @@
-// Heartbeats, the leader's contact with its quorum, and leadership checks ("proofs"): Raft, extended version, §8; thesis §6.2 and §6.4.
+// Heartbeats, the leader's contact with its quorum, and leadership checks: Raft, extended version, §8; thesis §6.2 and §6.4.
 
 /// Why a leadership check cannot be started.
-public enum ProofRefusal: Error, Equatable, Sendable {
+public enum LeadershipCheckRefusal: Error, Equatable, Sendable {
     case notLeader
-    /// `RaftNode.maximumProofs` requests are already waiting.
+    /// `RaftNode.maximumLeadershipChecks` requests are already waiting.
     case tooManyWaiting
 }
 
 extension RaftNode {
     /// How many leadership checks may be waiting at once.
-    public static let maximumProofs = 1_024
+    public static let maximumLeadershipChecks = 1_024
 
-    mutating func enqueueProof() throws(ProofRefusal) -> ProofID {
+    mutating func enqueueLeadershipCheck() throws(LeadershipCheckRefusal) -> LeadershipCheckID {
         guard var state = role.leading else { throw .notLeader }
-        guard state.proofs.count < RaftNode.maximumProofs else { throw .tooManyWaiting }
-        lastProofID = ProofID(lastProofID.rawValue + 1)
+        guard state.leadershipChecks.count < RaftNode.maximumLeadershipChecks else { throw .tooManyWaiting }
+        lastLeadershipCheckID = LeadershipCheckID(lastLeadershipCheckID.rawValue + 1)
         // Only a heartbeat round sent after the request confirms leadership. The read index is at least this term's first entry, because a
         // new leader's commit index may be outdated until that entry commits.
         let readIndex = max(commitIndex, state.firstIndex)
-        state.proofs.append(LeaderState.PendingProof(id: lastProofID, round: state.round + 1, readIndex: readIndex))
+        state.leadershipChecks.append(
+            LeaderState.PendingLeadershipCheck(id: lastLeadershipCheckID, round: state.round + 1, readIndex: readIndex))
         state.roundWanted = true
         role = .leader(state)
-        return lastProofID
+        return lastLeadershipCheckID
     }
 
     /// Sends a new round of heartbeats to all peers.
@@ -36,7 +37,7 @@ extension RaftNode {
         state.roundsSent.append(LeaderState.RoundSent(round: state.round, at: now))
         role = .leader(state)
         for peer in state.progress.nodes { sendHeartbeat(to: peer) }
-        resolveProofs()
+        resolveLeadershipChecks()
     }
 
     /// Sends a heartbeat of the current round to one peer.
@@ -47,7 +48,7 @@ extension RaftNode {
 
     mutating func follow(_ heartbeat: Heartbeat, term leaderTerm: Term, from sender: NodeID) {
         // Respond to a leader of an older term, so that it learns that it has been deposed.
-        guard leaderTerm >= term else { return answerDeposed(sender) }
+        guard leaderTerm >= term else { return respondToDeposed(sender) }
         guard acceptLeader(sender, term: leaderTerm) else { return }
         commit(through: min(heartbeat.commit, log.lastIndex))
         send(.heartbeatReply(HeartbeatReply(round: heartbeat.round)), to: sender)
@@ -55,7 +56,7 @@ extension RaftNode {
 
     /// Tells a deposed leader of the newer term. The reply acknowledges no heartbeat round, because that node might be elected again before
     /// the reply arrives. It would then take the old round's number as an acknowledgement of one of its new rounds.
-    private mutating func answerDeposed(_ sender: NodeID) { send(.heartbeatReply(HeartbeatReply(round: 0)), to: sender) }
+    private mutating func respondToDeposed(_ sender: NodeID) { send(.heartbeatReply(HeartbeatReply(round: 0)), to: sender) }
 
     mutating func takeHeartbeatReply(_ reply: HeartbeatReply, term replyTerm: Term, from sender: NodeID) {
         if replyTerm > term { return becomeFollower(term: replyTerm, leader: nil, reason: .higherTerm) }
@@ -67,7 +68,7 @@ extension RaftNode {
         }
         progress.acknowledgedRound = max(progress.acknowledgedRound, reply.round)
         role.leading?.progress[sender] = progress
-        resolveProofs()
+        resolveLeadershipChecks()
         replicate(to: sender)
     }
 
@@ -76,15 +77,17 @@ extension RaftNode {
     private static let lostAfterHeartbeats = 5
 
     /// Completes the leadership checks whose round a majority of the voters has acknowledged. Learners do not count.
-    private mutating func resolveProofs() {
-        guard var state = role.leading, !state.proofs.isEmpty else { return }
+    private mutating func resolveLeadershipChecks() {
+        guard var state = role.leading, !state.leadershipChecks.isEmpty else { return }
         let rounds = voters.map { $0 == id ? state.round : state.progress[$0]?.acknowledgedRound ?? 0 }
         guard let reached = Quorum.reached(rounds) else { return }
-        let proven = state.proofs.filter { $0.round <= reached }
-        guard !proven.isEmpty else { return }
-        state.proofs.removeAll { $0.round <= reached }
+        let confirmed = state.leadershipChecks.filter { $0.round <= reached }
+        guard !confirmed.isEmpty else { return }
+        state.leadershipChecks.removeAll { $0.round <= reached }
         role = .leader(state)
-        output.proofs += proven.map { ProofAnswer(id: $0.id, result: .proven(readIndex: $0.readIndex, term: term)) }
+        output.leadershipChecks += confirmed.map {
+            LeadershipCheckResult(id: $0.id, result: .confirmed(readIndex: $0.readIndex, term: term))
+        }
     }
 
     // MARK: The leader's deadlines

@@ -120,7 +120,7 @@ extension RaftNode {
     // MARK: The follower's side
 
     mutating func follow(_ chunk: SnapshotChunk, term leaderTerm: Term, from sender: NodeID) {
-        guard leaderTerm >= term else { return answer(chunk, receivedBytes: 0, to: sender) }
+        guard leaderTerm >= term else { return respond(chunk, receivedBytes: 0, to: sender) }
         if let reason = defect(of: chunk, term: leaderTerm) { return reject(from: sender, reason) }
         guard acceptLeader(sender, term: leaderTerm) else { return }
         guard !reportsFork(among: [chunk.position]), !isStorageStalled else { return }
@@ -137,20 +137,20 @@ extension RaftNode {
         assembly = nil
         parts.add(chunk)
         guard parts.isComplete else {
-            answer(chunk, receivedBytes: parts.bytes.count, to: sender)
+            respond(chunk, receivedBytes: parts.bytes.count, to: sender)
             assembly = parts
             return
         }
         guard let received = parts.snapshot else {
             counters.snapshotsReceivedFailed += 1
             output.facts.append(.snapshotRefused(position: chunk.position))
-            return answer(chunk, receivedBytes: 0, to: sender)
+            return respond(chunk, receivedBytes: 0, to: sender)
         }
         install(received)
         sendAfterWrite(.appendReply(.accepted(match: received.position.index)), to: sender)
     }
 
-    private mutating func answer(_ chunk: SnapshotChunk, receivedBytes: Int, to sender: NodeID) {
+    private mutating func respond(_ chunk: SnapshotChunk, receivedBytes: Int, to sender: NodeID) {
         send(.snapshotReply(SnapshotReply(position: chunk.position, checksum: chunk.checksum, receivedBytes: receivedBytes)), to: sender)
     }
 

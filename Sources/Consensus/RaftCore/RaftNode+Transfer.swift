@@ -48,7 +48,7 @@ extension RaftNode {
         isInContact(peer, state) && state.progress[peer]?.storeWentBack == false
     }
 
-    /// Whether a peer answered a heartbeat sent within the election timeout.
+    /// Whether a peer responded to a heartbeat sent within the election timeout.
     func isInContact(_ peer: NodeID, _ state: LeaderState) -> Bool {
         guard let contact = state.progress[peer]?.acknowledgedSentAt else { return false }
         return now < contact + configuration.electionTimeout

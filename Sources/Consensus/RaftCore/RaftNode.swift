@@ -81,7 +81,7 @@ public struct RaftNode: Sendable {
 
     var output = Ready()
     var counters = RaftStatus.Counters()
-    var lastProofID = ProofID(0)
+    var lastLeadershipCheckID = LeadershipCheckID(0)
     /// The last term in which this node led, or zero if it has not led since its start.
     var lastLedTerm = Term.zero
     /// What the last check of the invariants saw.
@@ -168,9 +168,9 @@ public struct RaftNode: Sendable {
         }
         noteContact(message, from: sender)
         switch message.body {
-        case .preVoteRequest(let request): answerPreVote(request, term: message.term, from: sender)
+        case .preVoteRequest(let request): respondToPreVote(request, term: message.term, from: sender)
         case .preVoteReply(let reply): takePreVote(reply, term: message.term, from: sender)
-        case .voteRequest(let request): answerVote(request, term: message.term, from: sender)
+        case .voteRequest(let request): respondToVote(request, term: message.term, from: sender)
         case .voteReply(let reply): takeVote(reply, term: message.term, from: sender)
         case .append(let request): follow(request, term: message.term, from: sender)
         case .appendReply(let reply): takeAppendReply(reply, term: message.term, from: sender)
@@ -244,12 +244,12 @@ public struct RaftNode: Sendable {
 
     /// Starts a leadership check (ReadIndex), which passes once a majority acknowledges a heartbeat sent after this call.
     ///
-    /// - Returns: the request's ID. The result arrives in `Ready.proofs`.
-    /// - Throws: `ProofRefusal` if this node does not lead, or too many requests are waiting.
-    public mutating func requestProof(now: MonotonicInstant) throws(ProofRefusal) -> ProofID {
+    /// - Returns: the request's ID. The result arrives in `Ready.leadershipChecks`.
+    /// - Throws: `LeadershipCheckRefusal` if this node does not lead, or too many requests are waiting.
+    public mutating func requestLeadershipCheck(now: MonotonicInstant) throws(LeadershipCheckRefusal) -> LeadershipCheckID {
         advance(to: now)
         defer { checkInvariants() }
-        return try enqueueProof()
+        return try enqueueLeadershipCheck()
     }
 
     /// Transfers leadership: brings another voter up to date, then tells it to campaign. Gives up after an election timeout.

@@ -3,7 +3,7 @@
 /// 1. Send `messages`. They depend on no pending write.
 /// 2. Make `write` durable, after all writes with lower numbers. Then call `RaftNode.written`, and send the write's messages.
 /// 3. Replace the state machine's state with `snapshot`, then apply `committed` in order.
-/// 4. Respond to each of `proofs` once the applied index has reached its read index.
+/// 4. Respond to each of `leadershipChecks` once the applied index has reached its read index.
 /// 5. Log `facts`, and test the connections to the peers in `probes`.
 public struct Ready: Equatable, Sendable {
     /// The messages that may be sent at once.
@@ -16,7 +16,7 @@ public struct Ready: Equatable, Sendable {
     /// after the last entry or snapshot of an earlier `Ready`.
     public var committed: [LogEntry] = []
     /// The results of the leadership checks that have finished.
-    public var proofs: [ProofAnswer] = []
+    public var leadershipChecks: [LeadershipCheckResult] = []
     /// The peers whose connections should be tested at once, because another node has evidence that those peers have crashed.
     public var probes: [NodeID] = []
     /// The events to log or count.
@@ -28,7 +28,7 @@ public struct Ready: Equatable, Sendable {
         // `!= nil` would compare and copy whole writes and snapshots, so these checks use pattern matching.
         if case .some = write { return false }
         if case .some = snapshot { return false }
-        return messages.isEmpty && committed.isEmpty && proofs.isEmpty && probes.isEmpty && facts.isEmpty
+        return messages.isEmpty && committed.isEmpty && leadershipChecks.isEmpty && probes.isEmpty && facts.isEmpty
     }
 }
 
@@ -56,19 +56,19 @@ public struct StorageWrite: Equatable, Sendable {
     }
 }
 
-/// The outcome of one `RaftNode.requestProof`.
-public struct ProofAnswer: Equatable, Sendable {
-    public let id: ProofID
+/// The outcome of one `RaftNode.requestLeadershipCheck`.
+public struct LeadershipCheckResult: Equatable, Sendable {
+    public let id: LeadershipCheckID
     public let result: Result
 
     public enum Result: Equatable, Sendable {
         /// This node was still the leader after the request arrived. The state machine is up to date once it has applied `readIndex`.
-        case proven(readIndex: LogIndex, term: Term)
+        case confirmed(readIndex: LogIndex, term: Term)
         /// The node stopped leading before the check had finished.
         case leadershipLost
     }
 
-    public init(id: ProofID, result: Result) {
+    public init(id: LeadershipCheckID, result: Result) {
         self.id = id
         self.result = result
     }

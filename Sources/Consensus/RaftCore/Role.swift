@@ -68,7 +68,7 @@ struct LeaderState: Equatable, Sendable {
     /// at that round's send time.
     var roundsSent: [RoundSent] = []
     /// The leadership checks that are waiting for a heartbeat round to be sent or acknowledged.
-    var proofs: [PendingProof] = []
+    var leadershipChecks: [PendingLeadershipCheck] = []
     /// A leadership check is waiting for a new heartbeat round, which the next `Ready` sends.
     var roundWanted = false
     /// Something was proposed that has not been sent yet.
@@ -88,8 +88,8 @@ struct LeaderState: Equatable, Sendable {
         var at: MonotonicInstant
     }
 
-    struct PendingProof: Equatable, Sendable {
-        var id: ProofID
+    struct PendingLeadershipCheck: Equatable, Sendable {
+        var id: LeadershipCheckID
         /// The check passes once a majority has acknowledged this round or a later one.
         var round: UInt64
         var readIndex: LogIndex

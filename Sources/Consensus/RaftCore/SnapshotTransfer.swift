@@ -20,7 +20,7 @@ struct SnapshotTransfer: Equatable, Sendable {
 
     init(_ snapshot: Snapshot) { self.snapshot = snapshot }
 
-    /// Chunks sent and not yet answered.
+    /// Chunks sent and not yet acknowledged.
     var chunksInFlight: Int { inflight.count }
 
     /// Returns the next chunk and records it as sent, or returns nil if no chunk may be sent now.

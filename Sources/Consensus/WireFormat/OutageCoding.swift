@@ -8,12 +8,12 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     wire.intervalMilliseconds = round.holds.intervalMilliseconds
     wire.restsOnProbes = round.restsOnProbes
     wire.appliesOwnHolds = round.appliesOwnHolds
-    wire.answered = round.answered.map(\.rawValue)
+    wire.answered = round.responded.map(\.rawValue)
     wire.independent = round.independent.map(\.rawValue)
     wire.notes = round.notes.map { note in
         var item: WireOutageRound.Note = WireOutageRound.Note()
         item.target = note.target.rawValue
-        switch note.sight {
+        switch note.observation {
         case .fails(let reason): item.reason = reason
         case .responds(let tenths): item.recoveryTenths = Int64(tenths)
         }
@@ -27,10 +27,10 @@ func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormat
     try checkTargets(wire.answered, field + ".answered", pairedWith: [])
     try checkTargets(wire.independent, field + ".independent", pairedWith: [])
     let notes: [OutageRound.Note] = wire.notes.map { item in
-        let sight: OutageRound.Sight =
+        let observation: OutageRound.Observation =
             item.reason.isEmpty
             ? .responds(recoveryTenths: Int32(clamping: item.recoveryTenths)) : .fails(reason: TargetProblem(reason: item.reason).label)
-        return OutageRound.Note(TargetID(item.target), sight)
+        return OutageRound.Note(TargetID(item.target), observation)
     }
     var round: OutageRound = OutageRound(
         holds: PageHolds(
@@ -38,7 +38,7 @@ func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormat
             interval: .milliseconds(wire.intervalMilliseconds)), notes: notes)
     round.restsOnProbes = wire.restsOnProbes
     round.appliesOwnHolds = wire.appliesOwnHolds
-    round.answered = wire.answered.map { TargetID($0) }
+    round.responded = wire.answered.map { TargetID($0) }
     round.independent = wire.independent.map { TargetID($0) }
     return round
 }

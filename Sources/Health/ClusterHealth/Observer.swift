@@ -83,7 +83,7 @@ public struct Observer: Equatable, Sendable {
         advance(to: instant)
     }
 
-    // MARK: - Answers
+    // MARK: - Queries
 
     /// The factor that stretches `downAfter`, in thousandths: 1000 while this observer meets its own deadlines, and at most 2000.
     public var timeoutFactorThousandths: UInt32 { clock.timeoutFactorThousandths }

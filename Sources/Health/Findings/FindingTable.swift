@@ -266,7 +266,7 @@ extension Finding {
             // The member reports a name if the file is read-only.
             FindingRow(
                 scope: .member, title: "The target list of \(subject) is held.",
-                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.waysOut(isReadOnly: !names.isEmpty))",
+                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.remedies(isReadOnly: !names.isEmpty))",
                 alert: "QuorumWatchListHeld", isAboutFiles: true)
         case .listDiffers:
             FindingRow(

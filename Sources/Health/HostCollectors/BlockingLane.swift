@@ -39,52 +39,52 @@ public final class BlockingLane: Sendable {
             return started
         }
         if let earlier { return .occupied(since: now - earlier) }
-        let answer = OneAnswer<Outcome<Value>>()
+        let result = FirstResult<Outcome<Value>>()
         queue.async {
             let value = call()
             self.startedAt.withLock { $0 = nil }
-            answer.give(.returned(value, after: ContinuousClock.now - now))
+            result.give(.returned(value, after: ContinuousClock.now - now))
         }
         DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(milliseconds(timeout))) {
-            answer.give(.timedOut(after: ContinuousClock.now - now))
+            result.give(.timedOut(after: ContinuousClock.now - now))
         }
         return await withTaskCancellationHandler {
-            await withCheckedContinuation { answer.await($0) }
+            await withCheckedContinuation { result.await($0) }
         } onCancel: {
-            answer.give(.timedOut(after: ContinuousClock.now - now))
+            result.give(.timedOut(after: ContinuousClock.now - now))
         }
     }
 }
 
 /// Passes the first of several results to the waiting task, and drops the others.
-private final class OneAnswer<Answer: Sendable>: Sendable {
+private final class FirstResult<Value: Sendable>: Sendable {
     private enum State {
         case open
-        case awaited(CheckedContinuation<Answer, Never>)
-        case given(Answer)
+        case awaited(CheckedContinuation<Value, Never>)
+        case given(Value)
         case over
     }
 
     private let state = Mutex<State>(.open)
 
     /// Registers the waiting task. Call this only once.
-    func await(_ continuation: CheckedContinuation<Answer, Never>) {
-        let answer: Answer? = state.withLock { state in
-            guard case .given(let answer) = state else {
+    func await(_ continuation: CheckedContinuation<Value, Never>) {
+        let result: Value? = state.withLock { state in
+            guard case .given(let result) = state else {
                 state = .awaited(continuation)
                 return nil
             }
             state = .over
-            return answer
+            return result
         }
-        if let answer { continuation.resume(returning: answer) }
+        if let result { continuation.resume(returning: result) }
     }
 
-    func give(_ answer: Answer) {
-        let continuation: CheckedContinuation<Answer, Never>? = state.withLock { state in
+    func give(_ result: Value) {
+        let continuation: CheckedContinuation<Value, Never>? = state.withLock { state in
             switch state {
             case .open:
-                state = .given(answer)
+                state = .given(result)
                 return nil
             case .awaited(let continuation):
                 state = .over
@@ -92,7 +92,7 @@ private final class OneAnswer<Answer: Sendable>: Sendable {
             case .given, .over: return nil
             }
         }
-        continuation?.resume(returning: answer)
+        continuation?.resume(returning: result)
     }
 }
 

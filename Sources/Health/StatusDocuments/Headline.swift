@@ -236,11 +236,12 @@ public struct Headline {
         ]
     }
 
-    /// The findings about members, worst first. The result is never empty. The first finding usually also says how many more voters may fail.
+    /// The findings about members, worst first. The result is never empty. The first finding usually also says how many more voters may
+    /// fail.
     private var members: [FindingDocument] {
         var found: [FindingDocument] = memberTroubles
         guard !found.isEmpty else { return [allUp(view.members.count)] }
-        if found[0].level != "unknown" { found[0].detail = spareLeft }
+        if found[0].level != "unknown" { found[0].detail = toleranceLeft }
         return found
     }
 
@@ -262,8 +263,8 @@ public struct Headline {
     private func allUp(_ count: Int) -> FindingDocument {
         let title =
             count == 1 ? "\(own) is up. It is the only member." : count == 2 ? "Both members are up." : "All \(count) members are up."
-        let spare = spare
-        switch (standing.voters.count, spare) {
+        let failureTolerance = failureTolerance
+        switch (standing.voters.count, failureTolerance) {
         case (...1, _): return FindingDocument(level: "ok", title: title)
         case (2, _):
             let needed: String = count == 2 ? "Both" : Words.list(standing.voters.map(\.name))
@@ -272,14 +273,14 @@ public struct Headline {
             let detail: String = "No failure tolerance left: \(faults ?? "too few of them keep up")."
             return FindingDocument(level: "warning", title: title, detail: detail, runbook: "QuorumNoSpare")
         default:
-            let limited: String? = dependence.map { "The cluster survives the loss of \(spare) of them, but \($0)." }
+            let limited: String? = dependence.map { "The cluster survives the loss of \(failureTolerance) of them, but \($0)." }
             return FindingDocument(level: "ok", title: title, detail: limited ?? "\(harmless) of them may fail without harm.")
         }
     }
 
-    private var spareLeft: String {
-        guard spare > 0 else { return "No failure tolerance left" + (faults.map { ": \($0)." } ?? ".") }
-        let count: Int = dependence == nil ? harmless : spare
+    private var toleranceLeft: String {
+        guard failureTolerance > 0 else { return "No failure tolerance left" + (faults.map { ": \($0)." } ?? ".") }
+        let count: Int = dependence == nil ? harmless : failureTolerance
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
 
@@ -293,10 +294,12 @@ public struct Headline {
 
     private var dependence: String? { status.dependence }
 
-    /// How many voters may fail while the cluster keeps its quorum and no target becomes unknown. Unlike `spare`, this also considers
-    /// targets that only some of the probers can judge.
-    private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max) }
+    /// How many voters may fail while the cluster keeps its quorum and no target becomes unknown. Unlike `failureTolerance`, this also
+    /// considers targets that only some of the probers can judge.
+    private var harmless: Int {
+        min(failureTolerance, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max)
+    }
 
     /// How many voters may still fail while the cluster keeps both its quorum and enough probers for a verdict.
-    private var spare: Int { max(0, min(standing.tolerance, ProberTolerance(status, view).spare())) }
+    private var failureTolerance: Int { max(0, min(standing.tolerance, ProberTolerance(status, view).failureTolerance())) }
 }

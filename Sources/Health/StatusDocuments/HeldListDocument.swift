@@ -22,10 +22,10 @@ public struct HeldListDocument: Codable, Equatable, Sendable {
     public var explanation: String {
         let loss: String = wouldRemove == 0 ? "" : ", and would remove \(Words.number(wouldRemove)) target\(wouldRemove == 1 ? "" : "s")"
         let isPlain: Bool = files.count == 1 && files[0].allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
-        return "It is no edit of the active list\(loss). " + Self.waysOut(isPlain ? files[0] : "FILE", isReadOnly: isReadOnly == true)
+        return "It is no edit of the active list\(loss). " + Self.remedies(isPlain ? files[0] : "FILE", isReadOnly: isReadOnly == true)
     }
 
-    public static func waysOut(_ file: String = "FILE", isReadOnly: Bool) -> String {
+    public static func remedies(_ file: String = "FILE", isReadOnly: Bool) -> String {
         guard !isReadOnly else {
             return "To replace the active list, run 'quorum-exporter watch apply \(file)'. To keep the active list, copy the output of "
                 + "'quorum-exporter watch export' to the source of the read-only file, such as a ConfigMap, and then repeat your edit."

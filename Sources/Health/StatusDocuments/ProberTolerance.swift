@@ -15,7 +15,7 @@ public struct ProberTolerance {
         let isProbing: Bool = voters.contains { $0.member == member && !$0.isAway }
         guard isProbing, let targets = status.targets, targets.counts.total > 0 else { return nil }
         let causes: [String] = voters.filter { $0.member != member }.compactMap(Self.absence)
-        if spare(without: member) < 0, !causes.isEmpty {
+        if failureTolerance(without: member) < 0, !causes.isEmpty {
             return "without \(member), the targets may be unknown, because \(Words.list(causes))"
         }
         guard status.indispensable.contains(member) else { return nil }
@@ -23,7 +23,9 @@ public struct ProberTolerance {
     }
 
     /// How many more probers may fail. Negative when too few are left.
-    func spare(without member: String? = nil) -> Int { voters.count { $0.member != member && Self.absence(of: $0) == nil } - Self.fewest }
+    func failureTolerance(without member: String? = nil) -> Int {
+        voters.count { $0.member != member && Self.absence(of: $0) == nil } - Self.fewest
+    }
 
     private static func absence(of voter: MemberStateDocument) -> String? {
         let state: String? = voter.isAway ? "down" : voter.proberTrouble

@@ -154,11 +154,11 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var maintenance: MaintenanceDocument?
 
     /// Whether the group stands for targets in maintenance, rather than for targets that are down.
-    public var isPutAside: Bool { counts.down == 0 && counts.maintenance > 0 }
+    public var isInMaintenance: Bool { counts.down == 0 && counts.maintenance > 0 }
 
     /// In a response to `fold=true`, how many targets are shown as this group instead of individually. Any other targets with the same
     /// label value are still listed individually.
-    public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
+    public var folded: Int { isInMaintenance ? counts.maintenance : together ?? counts.down }
 
     enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, page, maintenance }
 

@@ -15,7 +15,7 @@ public struct ViewDocument: Codable, Equatable, Sendable {
     /// Which member reaches which. A link is left out if its observer has no opinion about it.
     public var links: [LinkDocument]
     /// False if the node responded without a leadership check. Absent otherwise.
-    public var isProven: Bool?
+    public var isConfirmed: Bool?
     /// The age of the view's last round, as `RoundDate` estimates it. Absent before the first round, and if the node has made a leadership
     /// check.
     public var ageSeconds: Double?
@@ -25,7 +25,7 @@ public struct ViewDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case cluster, leader, term, index, members, links
         case roundAt = "round_at"
-        case isProven = "proven"
+        case isConfirmed = "proven"
         case ageSeconds = "age_seconds"
         case isStale = "stale"
     }

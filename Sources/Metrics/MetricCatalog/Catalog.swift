@@ -84,7 +84,7 @@ public enum Catalog {
                 // `quorum_raft_failure_tolerance` has the scope `.everyNode` because it needs no leadership check, but only a leader
                 // exports it.
                 case .everyNode: definition.help.hasSuffix("leader only") ? "leader" : "every node"
-                case .provenLeader: "leader"
+                case .confirmedLeader: "leader"
                 }
             table += "| `\(definition.name)` | \(definition.type.rawValue) | \(labels) | \(scope) | \(escaped(definition.help)) |\n"
         }

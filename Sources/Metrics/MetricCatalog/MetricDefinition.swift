@@ -20,6 +20,6 @@ public struct MetricDefinition: Equatable, Sendable {
         /// Every node, always.
         case everyNode
         /// Only the leader, after a successful leadership check (ReadIndex).
-        case provenLeader
+        case confirmedLeader
     }
 }

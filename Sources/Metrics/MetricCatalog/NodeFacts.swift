@@ -29,8 +29,8 @@ public struct NodeFacts: Sendable {
     /// When this node's replica last stopped because it differed from the cluster; nil when it never did.
     public var divergedTime: WallTime?
     /// The failed leadership checks by reason. Every known reason is listed, even with a count of 0.
-    public var proofFailures: [LabelledCount]
-    public var proofDuration: Histogram?
+    public var leadershipCheckFailures: [LabelledCount]
+    public var leadershipCheckDuration: Histogram?
     public var commitDuration: Histogram?
     public var syncDuration: Histogram?
     public var storage: StorageFacts
@@ -90,7 +90,7 @@ public struct NodeFacts: Sendable {
         self.membership = membership
         self.roundTime = roundTime
         self.servesView = servesView
-        proofFailures = []
+        leadershipCheckFailures = []
         storage = StorageFacts()
         links = NodeMap()
         rejectedConnections = []
@@ -192,7 +192,7 @@ extension NodeFacts {
         }
     }
 
-    /// Requests answered by one route with one status. Counts of the same route and status are added up.
+    /// Requests served by one route with one status. Counts of the same route and status are added up.
     public struct HTTPRequestCount: Equatable, Sendable {
         /// The route, such as `/metrics`; never a path as a client sent it.
         public var handler: String

@@ -31,10 +31,10 @@ extension Catalog {
         .counter(
             "quorum_view_proof_failures_total",
             help: "Failed leadership checks (ReadIndex), by reason; a node that follows a leader counts none",
-            .sums(by: "reason") { $0.proofFailures }),
+            .sums(by: "reason") { $0.leadershipCheckFailures }),
         .histogram(
             "quorum_view_proof_duration_seconds", help: "Latency of leadership checks (ReadIndex), including failed ones",
-            { $0.proofDuration }),
+            { $0.leadershipCheckDuration }),
     ]
 
     /// The connections between members.

@@ -4,7 +4,7 @@ import RaftCore
 
 /// The view as the leader's metrics read it.
 struct ScrapedView: MetricFacts {
-    static let scope = MetricDefinition.Scope.provenLeader
+    static let scope = MetricDefinition.Scope.confirmedLeader
 
     let facts: ViewFacts
     /// The members, sorted by name. Of rows with the same name only the first counts, because one repeated series would fail the scrape.

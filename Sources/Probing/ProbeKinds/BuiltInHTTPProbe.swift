@@ -16,11 +16,11 @@ final class BuiltInHTTPProbe: CheckedKind {
 
     /// The two variants of this probe. `staying` is used without `--watch.follow-redirects`, and `following` with it. Both are the same if
     /// the target's labels decide about redirects.
-    private let staying: Way
-    private let following: Way
+    private let staying: Variant
+    private let following: Variant
 
     /// One variant of the built-in probe, which either follows redirects or does not.
-    private final class Way: ResponseHandler, Sendable {
+    private final class Variant: ResponseHandler, Sendable {
         /// The most bytes of a body that are read, unless a check needs the whole body.
         private static let maximumBodyBytes: Int = 4 << 20
         /// A body that is incomplete at the timeout can count as a healthy stream. For that, `sufficientBodyBytes` must have arrived, and
@@ -75,7 +75,7 @@ final class BuiltInHTTPProbe: CheckedKind {
             let run: ProbeRun = transfer.run
             // A damaged compressed body is only a minor fault if its beginning could be decoded, because browsers still show that part.
             if case .failure(let problem) = run.outcome { run.isBlemish = problem.reason == "compression" && transfer.body.hasDecoded }
-            guard run.allowsCompression, !run.isVisit else { return }
+            guard run.allowsCompression, !run.isTrial else { return }
             var choice: CompressionChoice = run.compression
             switch run.outcome {
             case .success: choice.succeeded()
@@ -95,10 +95,10 @@ final class BuiltInHTTPProbe: CheckedKind {
 
     init(_ checks: TargetChecks = TargetChecks()) {
         // A redirect that counts as healthy must not be followed, or it would never be seen.
-        let fixed: Way? = (checks.followsRedirects ?? (checks.statuses?.hasRedirect == true ? false : nil)).map {
-            Way(checks, followsRedirects: $0)
+        let fixed: Variant? = (checks.followsRedirects ?? (checks.statuses?.hasRedirect == true ? false : nil)).map {
+            Variant(checks, followsRedirects: $0)
         }
-        (staying, following) = (fixed ?? Way(checks, followsRedirects: false), fixed ?? Way(checks, followsRedirects: true))
+        (staying, following) = (fixed ?? Variant(checks, followsRedirects: false), fixed ?? Variant(checks, followsRedirects: true))
     }
 
     convenience init(_ options: OptionSection) { self.init() }
@@ -117,13 +117,13 @@ final class BuiltInHTTPProbe: CheckedKind {
     }
 
     private func send(_ request: HTTPRequest, reserved: MemoryBudget.Reservation?, in run: ProbeRun) {
-        let way: Way = run.followsRedirects ? following : staying
-        let first: HTTPTransfer = way.transfer(request, enablesHTTP2: false, reserved: reserved, in: run)
+        let variant: Variant = run.followsRedirects ? following : staying
+        let first: HTTPTransfer = variant.transfer(request, enablesHTTP2: false, reserved: reserved, in: run)
         run.retry = { problem in
             let mayNeedHTTP2: Bool =
                 first.head.map { Self.versionRefusals.contains($0.status) } ?? (problem.kind == .closed || problem.kind == .malformed)
             guard first.url.isSecure, mayNeedHTTP2 else { return false }
-            way.transfer(request, enablesHTTP2: true, reserved: reserved, in: run).start(after: first)
+            variant.transfer(request, enablesHTTP2: true, reserved: reserved, in: run).start(after: first)
             return true
         }
         first.start()

@@ -89,7 +89,7 @@ final class AddressRace {
         switch result.outcome {
         case .success: 4
         case .noResult: 3
-        case .failure(let problem): problem.isAnswer ? 2 : problem.kind == .unreachable ? 0 : 1
+        case .failure(let problem): problem.isResponse ? 2 : problem.kind == .unreachable ? 0 : 1
         }
     }
 }

@@ -4,7 +4,7 @@ public import NameResolution
 public struct ProbeSettings: Sendable {
     public var userAgent: String
     /// A PEM file that replaces the system's CAs.
-    public var authorities: String?
+    public var certificateAuthorities: String?
     /// `address:port` of a name server that replaces the system's.
     public var nameServer: String?
     public var systemScope: SystemScope = .localNames
@@ -19,9 +19,9 @@ public struct ProbeSettings: Sendable {
     public let ports: LocalPorts = LocalPorts()
     public let traffic: TrafficMeter = TrafficMeter()
 
-    public init(userAgent: String = "quorum-exporter", authorities: String? = nil, nameServer: String? = nil) {
+    public init(userAgent: String = "quorum-exporter", certificateAuthorities: String? = nil, nameServer: String? = nil) {
         self.userAgent = userAgent
-        self.authorities = authorities
+        self.certificateAuthorities = certificateAuthorities
         self.nameServer = nameServer
     }
 }
@@ -56,7 +56,7 @@ public final class ProbeEnvironment: Sendable {
         (resets, ports) = (settings.resets, settings.ports)
         failsBlockedNames = settings.systemScope != .allNames
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
-        tlsClients = TLSClients(systemFile: settings.authorities)
+        tlsClients = TLSClients(systemFile: settings.certificateAuthorities)
         sockets = SocketBudget(maximum: maximumSockets)
     }
 }

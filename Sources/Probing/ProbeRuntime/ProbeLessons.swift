@@ -23,8 +23,8 @@ public struct ProbeLessons: Sendable {
 ///
 /// Compression can delay a streamed response, including its headers, and a server's compressor can be broken. So a failed request with
 /// compression is followed by one without. But a large page on a slow link arrives in time only with compression. So failing probes
-/// alternate between the two, and keep the choice that succeeds. A healthy target returns to compression only after a `Visit` has tested
-/// it.
+/// alternate between the two, and keep the choice that succeeds. A healthy target returns to compression only after a `TrialProbe` has
+/// tested it.
 public struct CompressionChoice: Sendable {
     /// Whether the next probe asks for compression.
     public private(set) var isAllowed: Bool = true

@@ -82,7 +82,7 @@ extension ProbeRun {
         guard lookup.ended == nil else { return then(request.isBuiltIn ? [follow(to: name, among: addresses)] : addresses) }
         lookup.ended = loop.now
         if request.isBuiltIn, !lookup.names.isEmpty { survey(addresses, of: nil) }
-        let hasChoice: Bool = request.isBuiltIn && (addresses.count > 1 || visit != nil)
+        let hasChoice: Bool = request.isBuiltIn && (addresses.count > 1 || trial != nil)
         let own: [NetworkAddress] = hasChoice ? [choose(among: addresses, of: nil)] : addresses
         lookup.address = own.first
         then(own)
@@ -121,12 +121,12 @@ extension ProbeRun {
         }
     }
 
-    /// Chooses the address that this run dials: the one that its `Visit` tests, else the one that worked last time, else the first. Also
-    /// arranges for further runs in case that address fails or is slow.
+    /// Chooses the address that this run dials: the one that its `TrialProbe` tests, else the one that worked last time, else the first.
+    /// Also arranges for further runs in case that address fails or is slow.
     private func choose(among addresses: [NetworkAddress], of host: String?) -> NetworkAddress {
-        let wanted: [Hop] = (visit?.way.hop.map { [$0] } ?? []) + withLessons { $0.lastWinners }
+        let wanted: [Hop] = (trial?.alternative.hop.map { [$0] } ?? []) + withLessons { $0.lastWinners }
         let own: Hop = wanted.first { $0.host == host && addresses.contains($0.address) } ?? Hop(host: host, address: addresses[0])
-        if let visit { whenSlow(visit.startRescue) } else { AddressRace.enter(addresses, besides: own, of: self) }
+        if let trial { whenSlow(trial.startRescue) } else { AddressRace.enter(addresses, besides: own, of: self) }
         return own.address
     }
 
@@ -135,7 +135,7 @@ extension ProbeRun {
         // A module that is not built in may go through a proxy, or follow a redirect to any address.
         let isDirect: Bool = request.isBuiltIn || dialled == lookup.address
         guard isScheduled, isDirect else { return }
-        if result.problem?.isAnswer == false, let last = result.route.last { worker.environment.ipv6.fellSilent(last.address) }
+        if result.problem?.isResponse == false, let last = result.route.last { worker.environment.ipv6.fellSilent(last.address) }
         guard result.isSuccess else { return }
         for hop in result.route where hop.address.isIPv6 {
             let site: IPv6Watch.Site = IPv6Watch.Site(name: lookup.firstHost?.lowercased() ?? "", hop: hop)

@@ -49,8 +49,8 @@ public final class ProbeRun {
     let worker: ProbeWorker
     var completion: ((ProbeResult) -> Void)?
     /// Set while this run tests an address or a compression that ordinary probes avoid. Nil for an ordinary run, including the one that a
-    /// `Visit` starts as its backup.
-    var visit: Visit?
+    /// `TrialProbe` starts as its backup.
+    var trial: TrialProbe?
     /// The race between a host's addresses in which this run takes part; nil until the run meets such a host, and after it finishes.
     var race: AddressRace?
     var sockets: [ProbeSocket] = []
@@ -104,7 +104,7 @@ public final class ProbeRun {
     public var isScheduled: Bool { request.isScheduled }
     /// Whether results include the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool { worker.environment.keepsErrorResponses }
-    public var isVisit: Bool { visit != nil }
+    public var isTrial: Bool { trial != nil }
     /// The time left until the timeout.
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
@@ -240,14 +240,14 @@ public final class ProbeRun {
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
         // Forget that the target has a large body. Otherwise each probe of a dead target would be first in the queue for body memory, and
         // would hold that memory until the timeout.
-        if case .failure = outcome, !hasMeasuredBody, !isVisit { withLessons { $0.largeBody = nil } }
-        if case .failure = outcome, !isVisit { withLessons { ($0.closing, $0.doubtedNames) = (nil, lookup.names) } }
+        if case .failure = outcome, !hasMeasuredBody, !isTrial { withLessons { $0.largeBody = nil } }
+        if case .failure = outcome, !isTrial { withLessons { ($0.closing, $0.doubtedNames) = (nil, lookup.names) } }
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
-        (result.traffic, result.isBlemish, visit, race) = (traffic, isBlemish, nil, nil)
+        (result.traffic, result.isBlemish, trial, race) = (traffic, isBlemish, nil, nil)
         result.loginObstacle = loginObstacle
         if !lookup.route.isEmpty { result.redirectedRoute = lookup.route }
         if lookup.address?.isIPv6 == true || !lookup.route.isEmpty { reportIPv6(of: result) }

@@ -41,7 +41,9 @@ public final class ProbeWorker {
         if let submittedAt, loop.now - submittedAt > max(request.timeout / 2, MonotonicClock.second) {
             return completion(ProbeResult(.overloaded))
         }
-        if let way = request.takeVisit(on: loop) { return Visit.start(way, of: request, on: self, completion: completion) }
+        if let alternative = request.takeTrial(on: loop) {
+            return TrialProbe.start(alternative, of: request, on: self, completion: completion)
+        }
         makeRun(request, completion: completion).start()
     }
 

@@ -22,13 +22,13 @@ extension Prober {
         var anewSince: MonotonicInstant
         /// Whether the target has not been probed since `anewSince`, so that `history` is void.
         var isOwed: Bool
-        /// The index of the target's prober set in `sights`.
-        var sight: Int = 0
+        /// The index of the target's prober set in `reachability`.
+        var setIndex: Int = 0
         /// When the last probe that succeeded began.
         var succeeded: MonotonicInstant?
         /// Whether `silentSince` is the time of a response.
         var hasResponded: Bool = false
-        var isUnderWay = false
+        var isInFlight = false
         /// Whether the next probe, or the one in flight, was postponed to a whole interval after `succeeded`.
         var isPutOff = false
         /// Whether the next probe, or the one in flight, only confirms the one before it.
@@ -77,7 +77,7 @@ extension Prober {
             let afterMaintenance: FreshLookup? = history.hasFailedLast && hasStaleFailure ? .knownRecords : nil
             began = now
             if !confirms { regular = now }
-            isUnderWay = true
+            isInFlight = true
             recheckAt = nil
             let beforePage: FreshLookup? = history.hasFailedLast && announcedAt != .never ? takeLookup(at: now) : nil
             return beforePage ?? afterMaintenance
@@ -114,11 +114,11 @@ extension Prober {
                 failedSlowly = now.nanoseconds - began.nanoseconds > rhythm.confirmation
             } else {
                 if isInMaintenance {
-                    history.answeredInMaintenance()
+                    history.respondedInMaintenance()
                 } else {
                     // After a failure of a lost target, `confirms` is set only for an extra probe: a recheck, or a
                     // probe that the view awaits.
-                    history.answered(mayBeLuck: confirms)
+                    history.responded(mayBeLuck: confirms)
                 }
                 (silentSince, succeeded) = (now, began)
             }

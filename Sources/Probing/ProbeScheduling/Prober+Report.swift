@@ -28,7 +28,7 @@ extension Prober {
             report.exceptions.append(exception)
         }
         (report.opinions, report.skipped) = (opinions, skipped)
-        report.answers = requests.answers
+        report.responses = requests.responses
         if !report.exceptions.isEmpty { report.timing = settings }
         return report
     }

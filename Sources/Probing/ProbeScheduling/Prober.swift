@@ -6,7 +6,7 @@ public import RaftCore
 ///     var prober = Prober(timing: .standard, startedAt: now)
 ///     prober.watch(targetSet.rows.map(\.id), knownThrough: targetSet.lastID, turn: 0, of: 3, at: now, wall: wall)
 ///     for target in prober.takeDue(at: now, wall: wall) { … }  // begin a probe of each
-///     prober.ended(target, nil, at: later)                      // it has answered
+///     prober.ended(target, nil, at: later)                      // it has responded
 ///     let report = prober.report(observer: node, at: later)
 ///
 /// The host begins the probes, calls `ended` or `endedWithoutResult` once for each of them, and calls `takeDue` again at `nextDue`.
@@ -16,7 +16,7 @@ public import RaftCore
 ///
 /// **Readiness.** The prober is ready once it has probed every target since its last disturbance, or `warmUp` has passed. Disturbances are
 /// its start, a miss of its own deadlines by half the default interval, and a time in which it reached almost no target. During and right
-/// after such a time, its report is provisional. That time concerns only the targets of one `Sight`.
+/// after such a time, its report is provisional. That time concerns only the targets of one `Reachability`.
 public struct Prober: Sendable {
     public let timing: TargetSetTiming
     /// The most probes that may be in flight at once. Further probes wait, and become late.
@@ -38,11 +38,11 @@ public struct Prober: Sendable {
     /// The targets that have no probe in flight.
     private var queue = DueQueue()
     private(set) var requests: RequestedProbes = RequestedProbes()
-    private var lastWishes: ProbeWishes = ProbeWishes()
+    private var lastExtraProbes: ExtraProbes = ExtraProbes()
     private(set) var knownThrough = TargetID(0)
     private(set) var skipped: [TargetID] = []
     private(set) var settings: ProberTiming?
-    private var underWay = 0
+    private var inFlight = 0
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
 
@@ -51,8 +51,8 @@ public struct Prober: Sendable {
     /// When the prober stops waiting for the targets that `owed` counts; nil once it has stopped.
     private var readyBy: MonotonicInstant?
     /// How many targets respond, per prober set: first for the targets that all voters probe, then for each part of the `ProberShare`.
-    private var sights: [Sight] = []
-    /// The indices in `sights` of the largest prober sets. Only their targets show whether this machine's network works.
+    private var reachability: [Reachability] = []
+    /// The indices in `reachability` of the largest prober sets. Only their targets show whether this machine's network works.
     private var widest: [Int] = []
     /// Whether the prober is probing targets again because it was cut off from them. Its report still has results meanwhile.
     private var isRecovering = false
@@ -142,24 +142,24 @@ public struct Prober: Sendable {
             return quality
         }
         (ids, targets) = (wanted, kept)
-        underWay = targets.count { $0.isUnderWay }
+        inFlight = targets.count { $0.isInFlight }
         owed = targets.count { $0.isOwed }
         revision += 1
-        countSights(sets, share, at: now)
+        countReachable(sets, share, at: now)
     }
 
     /// Takes the view's requests for probes. Only a target with a long interval needs an extra probe for them.
     ///
     /// - Complexity: O(n log n)
-    public mutating func ask(_ wishes: ProbeWishes, at now: MonotonicInstant) {
-        guard !wishes.awaited.isEmpty || requests.count > 0 || wishes != lastWishes else { return }
-        requests.replace(with: wishes.awaited)
-        let positions: [Int] = wishes.rechecks.compactMap { ids.position(of: $0) }
+    public mutating func ask(_ extraProbes: ExtraProbes, at now: MonotonicInstant) {
+        guard !extraProbes.awaited.isEmpty || requests.count > 0 || extraProbes != lastExtraProbes else { return }
+        requests.replace(with: extraProbes.awaited)
+        let positions: [Int] = extraProbes.rechecks.compactMap { ids.position(of: $0) }
         let seldom: Int = positions.count { targets[$0].rhythm.isLong }
-        for position in positions where lastWishes.rechecks.position(of: ids[position]) == nil {
+        for position in positions where lastExtraProbes.rechecks.position(of: ids[position]) == nil {
             targets[position].planRecheck(among: seldom, wallOffset: wallOffset, at: now)
         }
-        lastWishes = wishes
+        lastExtraProbes = extraProbes
         var waiting: DueQueue = queue
         waiting.bringForward { position, due in hastened(due, of: position, at: now) }
         queue = waiting
@@ -171,7 +171,7 @@ public struct Prober: Sendable {
     public var nextDue: MonotonicInstant {
         let ready = owed > 0 ? readyBy ?? .never : .never
         guard let first = queue.first?.at else { return ready }
-        return min(ready, underWay < maximumAtOnce ? first : first.moved(byNanoseconds: interval / 2 + 1))
+        return min(ready, inFlight < maximumAtOnce ? first : first.moved(byNanoseconds: interval / 2 + 1))
     }
 
     /// The targets to probe now, at most `maximumPerTurn`.
@@ -192,12 +192,12 @@ public struct Prober: Sendable {
             readyBy = nil
         }
         var due: [TargetID] = []
-        while let first = queue.first, first.at <= now, due.count < Prober.maximumPerTurn, underWay < maximumAtOnce {
+        while let first = queue.first, first.at <= now, due.count < Prober.maximumPerTurn, inFlight < maximumAtOnce {
             queue.removeFirst()
             let position = Int(first.position)
             if now.nanoseconds - first.at.nanoseconds > targets[position].rhythm.interval / 8 { lateProbes += 1 }
             if let lookup = targets[position].begin(at: now) { freshLookups.append((ids[position], lookup)) }
-            underWay += 1
+            inFlight += 1
             requests.beginProbe(of: ids[position])
             due.append(ids[position])
         }
@@ -222,16 +222,16 @@ public struct Prober: Sendable {
             return false
         }
         if problem == nil { targets[position].wasExcused = isOverlong }
-        let sight: Int = targets[position].sight
-        let wasIsolated: Bool = sights[sight].isIsolated
+        let setIndex: Int = targets[position].setIndex
+        let wasIsolated: Bool = reachability[setIndex].isIsolated
         record(problem, at: position, now)
         if targets[position].history.isSettled, requests.settle(target) { revision += 1 }
-        if sights[sight].isIsolated, !wasIsolated {
-            for other in qualities.indices where targets[other].sight == sight { qualities[other].excuseLatestFailures() }
+        if reachability[setIndex].isIsolated, !wasIsolated {
+            for other in qualities.indices where targets[other].setIndex == setIndex { qualities[other].excuseLatestFailures() }
         }
-        if sights[sight].isIsolated || wasIsolated { sights[sight].isolatedUntil = now }
+        if reachability[setIndex].isIsolated || wasIsolated { reachability[setIndex].isolatedUntil = now }
         let isRegular: Bool = !targets[position].confirms
-        let isExcused: Bool = targets[position].isInMaintenance || sights[sight].isolatedUntil.map { began <= $0 } == true
+        let isExcused: Bool = targets[position].isInMaintenance || reachability[setIndex].isolatedUntil.map { began <= $0 } == true
         qualities[position].record(
             facts ?? ProbeFacts(duration: now - began), isSuccess: problem == nil, isRegular: isRegular,
             isExcused: isExcused, isLost: targets[position].history.stage == .lost, at: now)
@@ -260,9 +260,9 @@ public struct Prober: Sendable {
     }
 
     private mutating func endProbe(of target: TargetID) -> Int? {
-        guard let position = ids.position(of: target), targets[position].isUnderWay else { return nil }
-        targets[position].isUnderWay = false
-        underWay -= 1
+        guard let position = ids.position(of: target), targets[position].isInFlight else { return nil }
+        targets[position].isInFlight = false
+        inFlight -= 1
         return position
     }
 
@@ -271,10 +271,10 @@ public struct Prober: Sendable {
         targets[position].noResultSince = nil
         beginHistory(at: position)
         targets[position].record(problem, at: now)
-        let isSeen = problem?.isAnswer ?? true
-        sights[targets[position].sight].record(isSeen: isSeen, was: targets[position].isSeen)
+        let isSeen = problem?.isResponse ?? true
+        reachability[targets[position].setIndex].record(isSeen: isSeen, was: targets[position].isSeen)
         targets[position].isSeen = isSeen
-        updateSight(targets[position].sight, at: now)
+        updateReachability(targets[position].setIndex, at: now)
         if statement(at: position) != former { revision += 1 }
     }
 
@@ -292,12 +292,12 @@ public struct Prober: Sendable {
     ///
     /// Only the targets with the most probers count, so a private network can neither hide an isolation nor look like one.
     public var isIsolated: Bool {
-        let seen: Int = widest.reduce(0) { $0 + sights[$1].seen }
-        return ProberReach.isIsolated(reached: seen, missed: widest.reduce(-seen) { $0 + sights[$1].withResult })
+        let seen: Int = widest.reduce(0) { $0 + reachability[$1].seen }
+        return ProberReach.isIsolated(reached: seen, missed: widest.reduce(-seen) { $0 + reachability[$1].withResult })
     }
 
     /// Whether the prober is ready to judge targets, provided that it meets its deadlines.
-    var isFit: Bool { isWarm && !widest.contains { sights[$0].isBlind } }
+    var isFit: Bool { isWarm && !widest.contains { reachability[$0].isBlind } }
     /// Whether this prober's report to the leader may include results.
     var isReady: Bool { isWarm || isRecovering }
     private var isWarm: Bool { owed == 0 || readyBy == nil }
@@ -308,11 +308,12 @@ public struct Prober: Sendable {
         return now.nanoseconds - first.nanoseconds > interval / 2
     }
 
-    /// Marks results as outdated, so that the targets must be probed again. `sight` limits this to one prober set; nil means all targets.
-    private mutating func beginAnew(in sight: Int? = nil, at now: MonotonicInstant) {
+    /// Marks results as outdated, so that the targets must be probed again. `setIndex` limits this to one prober set; nil means all
+    /// targets.
+    private mutating func beginAnew(in setIndex: Int? = nil, at now: MonotonicInstant) {
         if isReady { revision += 1 }
         isRecovering = false
-        for position in targets.indices where sight == nil || targets[position].sight == sight {
+        for position in targets.indices where setIndex == nil || targets[position].setIndex == setIndex {
             (targets[position].isOwed, targets[position].anewSince) = (true, now)
         }
         owed = targets.count { $0.isOwed }
@@ -324,23 +325,23 @@ public struct Prober: Sendable {
         }
     }
 
-    /// Recounts the responding targets of each prober set. `sets` gives each target's index in `sights`.
-    private mutating func countSights(_ sets: [Int], _ share: ProberShare, at now: MonotonicInstant) {
-        sights = [Sight(of: nil, after: sights)] + share.parts.map { Sight(of: $0.set, after: sights) }
-        for (position, sight) in sets.enumerated() {
-            targets[position].sight = sight
-            sights[sight].add(isSeen: targets[position].isSeen)
+    /// Recounts the responding targets of each prober set. `sets` gives each target's index in `reachability`.
+    private mutating func countReachable(_ sets: [Int], _ share: ProberShare, at now: MonotonicInstant) {
+        reachability = [Reachability(of: nil, after: reachability)] + share.parts.map { Reachability(of: $0.set, after: reachability) }
+        for (position, setIndex) in sets.enumerated() {
+            targets[position].setIndex = setIndex
+            reachability[setIndex].add(isSeen: targets[position].isSeen)
         }
-        let width: Int? = sights.map(\.width).max()
-        widest = sights.indices.filter { sights[$0].width == width }
-        for sight in sights.indices { updateSight(sight, at: now) }
+        let width: Int? = reachability.map(\.width).max()
+        widest = reachability.indices.filter { reachability[$0].width == width }
+        for setIndex in reachability.indices { updateReachability(setIndex, at: now) }
     }
 
     /// Discards the results of a prober set when this prober is no longer cut off from its targets, because it wrongly called them lost.
-    private mutating func updateSight(_ sight: Int, at now: MonotonicInstant) {
-        guard sights[sight].update() else { return }
+    private mutating func updateReachability(_ setIndex: Int, at now: MonotonicInstant) {
+        guard reachability[setIndex].update() else { return }
         let wasReady = isReady
-        beginAnew(in: sight, at: now)
+        beginAnew(in: setIndex, at: now)
         isRecovering = wasReady
     }
 
@@ -383,7 +384,7 @@ public struct Prober: Sendable {
     /// Gives each target a new slot after a pause of the process, because all would otherwise be due at once.
     private mutating func spreadAnew(at now: MonotonicInstant) {
         queue.removeAll()
-        for position in targets.indices where !targets[position].isUnderWay {
+        for position in targets.indices where !targets[position].isInFlight {
             targets[position].confirms = false
             queue.add(position, at: targets[position].rhythm.soon(after: now, wallOffset: wallOffset))
         }

@@ -26,7 +26,7 @@ public struct ResultCounter: Sendable {
     public enum Outcome: Sendable {
         case success, failure, noResult
         /// The probe tested another address, and had a second attempt if that failed. So it leaves its slot to the next probe.
-        case visit
+        case trial
     }
 
     /// The bits of `recent` that must be successes before a run of failures, so that the run is an outage and not chance.
@@ -52,7 +52,7 @@ public struct ResultCounter: Sendable {
             failures += takeSlots(of: target)
             recent = recent << 1 | 1
         case .noResult: lastSlot = nil
-        case .visit: break
+        case .trial: break
         }
         lastEnded = now
     }

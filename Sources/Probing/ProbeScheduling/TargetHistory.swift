@@ -46,7 +46,7 @@ struct TargetHistory: Equatable, Sendable {
     /// How many failures in a row make the target lost.
     private var failuresNeeded: UInt8 { returns < 2 ? 2 : returns == 2 ? 4 : 8 }
     /// How many successes in a row bring a lost target back.
-    private var answersNeeded: UInt8 { returns == 0 ? (mayBeLuck ? 6 : 2) : returns == 1 ? 8 : 16 }
+    private var responsesNeeded: UInt8 { returns == 0 ? (mayBeLuck ? 6 : 2) : returns == 1 ? 8 : 16 }
 
     /// Whether the target may be changing between reached and lost, so that the next probe should come early to confirm the change.
     var isUndecided: Bool {
@@ -65,11 +65,11 @@ struct TargetHistory: Equatable, Sendable {
     /// A first failure without a response, or with a refused connection, is still confirmed at once. Dead servers fail that way, and
     /// firewalls that limit the rate that way let a few probes through.
     var needsWholeInterval: Bool {
-        let isRejected = (problem.isAnswer && problem != .refused) || !problem.reason.isEmpty
+        let isRejected = (problem.isResponse && problem != .refused) || !problem.reason.isEmpty
         return limitedWeight != nil || (isRejected && (stage == .failing || stage == .wavering))
     }
 
-    mutating func answered(mayBeLuck: Bool = false) {
+    mutating func responded(mayBeLuck: Bool = false) {
         if hasFailedLast { self.mayBeLuck = mayBeLuck }
         run = hasFailedLast ? 1 : UInt8(clamping: Int(run) + Int(limitedWeight ?? 1))
         hasFailedLast = false
@@ -81,7 +81,7 @@ struct TargetHistory: Equatable, Sendable {
         case .reached, .failing, .wavering: stage = .reached
         case .lost:
             if limitedWeight == 1, !hasRetried { (limitedWeight, hasRetried) = (nil, true) }
-            guard run >= answersNeeded else { return }
+            guard run >= responsesNeeded else { return }
             returns = min(returns, .max - 1) + 1
             (stage, limitedWeight) = (.reached, nil)
         }
@@ -110,8 +110,8 @@ struct TargetHistory: Equatable, Sendable {
 
     mutating func maintenanceBegins() { returns = 0 }
 
-    mutating func answeredInMaintenance() {
+    mutating func respondedInMaintenance() {
         self = TargetHistory()
-        answered()
+        responded()
     }
 }

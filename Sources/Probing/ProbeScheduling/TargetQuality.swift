@@ -38,7 +38,7 @@ struct TargetQuality: Sendable {
         lostSince = isLost && !isExcused ? lostSince ?? now : nil
         judgeCertificate(probe, isSuccess: isSuccess, at: now)
         if isSuccess { judgeFallback(probe.needsFallback) }
-        guard isRegular, !probe.isVisit else { return }
+        guard isRegular, !probe.isTrial else { return }
         recent.append(isSuccess: isSuccess, duration: probe.duration)
         failures = (failures << 1 | (isSuccess || isExcused ? 0 : 1)) & TargetQuality.window
         misses = (misses << 1 | (isSuccess ? 0 : 1)) & TargetQuality.window
@@ -107,7 +107,7 @@ public struct ProbeFacts: Sendable {
     let certificates: ShownCertificates?
     let endedAt: WallTime
     /// Whether the probe began with an address or a compression that the other probes avoid.
-    public var isVisit: Bool = false
+    public var isTrial: Bool = false
     /// Whether one of the target's addresses, or gzip, keeps failing; nil when the prober cannot tell yet.
     public var needsFallback: Bool? = false
     /// Whether `certificates` covers all of the target's addresses.

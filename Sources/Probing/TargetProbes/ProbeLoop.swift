@@ -27,15 +27,16 @@ public final class ProbeLoop: Sendable {
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
         /// Called when one address, or gzip, begins to fail for a target that is up, and when it works again. The callback must not block.
-        public var wayChanged: (@Sendable (Target, FallbackSurvey.Way, ProbeResult) -> Void)?
+        public var alternativeChanged: (@Sendable (Target, FallbackSurvey.Alternative, ProbeResult) -> Void)?
 
         public init(
-            observer: NodeID, timing: TargetSetTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,
+            observer: NodeID, timing: TargetSetTiming = .standard, userAgent: String = "quorum-exporter",
+            certificateAuthorities: String? = nil,
             nameServer: String? = nil
         ) {
             self.observer = observer
             self.timing = timing
-            probes = ProbeSettings(userAgent: userAgent, authorities: authorities, nameServer: nameServer)
+            probes = ProbeSettings(userAgent: userAgent, certificateAuthorities: certificateAuthorities, nameServer: nameServer)
         }
     }
 
@@ -51,7 +52,7 @@ public final class ProbeLoop: Sendable {
     struct Changes {
         var order: Order?
         var modules: ModuleSet?
-        var requests: ProbeWishes?
+        var requests: ExtraProbes?
     }
 
     struct Order {
@@ -122,7 +123,7 @@ public final class ProbeLoop: Sendable {
     }
 
     /// Takes the view's requests for probes, as `Prober.ask` does.
-    public func ask(_ requests: ProbeWishes) {
+    public func ask(_ requests: ExtraProbes) {
         changes.withLock { $0.requests = requests }
         applyChanges()
     }

@@ -187,8 +187,8 @@ public struct ProbeMeasurements: Sendable {
         let outcome: ResultCounter.Outcome =
             switch latest.result.outcome {
             case .noResult: .noResult
-            case .success: latest.result.isVisit ? .visit : .success
-            case .failure: latest.result.isVisit ? .visit : .failure
+            case .success: latest.result.isTrial ? .trial : .success
+            case .failure: latest.result.isTrial ? .trial : .failure
             }
         prober.count(outcome, of: target, in: &counters[position], at: now)
     }

@@ -7,14 +7,14 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
     /// This prober has no opinion of ICMP targets, because it may not send echo requests. The notice is given once.
     case echoesNotPermitted
     /// This prober has no opinion of `https` targets, because it has no CA certificates. The notice is given once.
-    case noAuthorities
+    case noCertificateAuthorities
     /// This prober has no opinion of the targets that the trouble affects. The notice is given at most once a minute.
     case localTrouble(String)
 
     init?(_ obstacle: ProbeObstacle) {
         switch obstacle {
         case .icmpNotPermitted: self = .echoesNotPermitted
-        case .noCertificateAuthorities: self = .noAuthorities
+        case .noCertificateAuthorities: self = .noCertificateAuthorities
         case .resolver: self = .localTrouble("the DNS resolver does not respond, or fails")
         case .overloaded, .shortage, .module, .token, .other: self = .localTrouble(obstacle.description)
         case .stopped: return nil
@@ -25,7 +25,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
     public var impossible: Target.Probe? {
         switch self {
         case .echoesNotPermitted: .icmp
-        case .noAuthorities: .http
+        case .noCertificateAuthorities: .http
         case .localTrouble: nil
         }
     }
@@ -33,7 +33,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .echoesNotPermitted: ProbeObstacle.icmpNotPermitted.description
-        case .noAuthorities: ProbeObstacle.noCertificateAuthorities.description
+        case .noCertificateAuthorities: ProbeObstacle.noCertificateAuthorities.description
         case .localTrouble(let reason): "this node cannot probe some targets, and does not vote on them: \(reason)"
         }
     }

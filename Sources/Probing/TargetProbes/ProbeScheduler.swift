@@ -130,12 +130,12 @@ final class ProbeScheduler {
 
     private func judge(_ latest: ProbeMeasurements.Latest, of target: TargetID) {
         if let changes = latest.survey?.changes, !changes.isEmpty, let order, let position = ids.position(of: target) {
-            for (way, result) in changes { owner.settings.wayChanged?(order.targets[position].1, way, result) }
+            for (alternative, result) in changes { owner.settings.alternativeChanged?(order.targets[position].1, alternative, result) }
         }
         guard let obstacle = latest.result.obstacle else {
             var facts: ProbeFacts = ProbeFacts(
                 duration: latest.result.duration, certificates: latest.certificates, endedAt: latest.result.endedAt)
-            facts.isVisit = latest.result.isVisit
+            facts.isTrial = latest.result.isTrial
             if let survey = latest.survey { (facts.needsFallback, facts.knowsAllAddresses) = (survey.needsFallback, survey.isComplete) }
             prober.ended(target, latest.result.problem, facts: facts, at: now)
             return

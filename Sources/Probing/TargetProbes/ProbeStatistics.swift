@@ -5,7 +5,7 @@ import RaftCore
 /// Counts of all probes since the start.
 public struct ProbeStatistics: Equatable, Sendable {
     public internal(set) var begun: UInt64 = 0
-    public internal(set) var answered: UInt64 = 0
+    public internal(set) var responded: UInt64 = 0
     /// The counts of failures, indexed by `TargetProblem.Kind.rawValue`.
     private var failures = [UInt64](repeating: 0, count: 256)
     /// The probes that had no result, for example because this machine lacked a permission or a socket. A probe whose DNS resolver failed
@@ -30,7 +30,7 @@ public struct ProbeStatistics: Equatable, Sendable {
 
     mutating func count(_ result: ProbeResult) {
         switch result.outcome {
-        case .success: answered += 1
+        case .success: responded += 1
         case .failure(let problem) where problem.kind == .malformed && !problem.reason.isEmpty: rejected += 1
         case .failure(let problem): failures[Int(problem.kind.rawValue)] += 1
         case .noResult(.resolver): failures[Int(TargetProblem.Kind.nameServer.rawValue)] += 1

@@ -5,7 +5,7 @@ import Remarks
 /// The errors and warnings about one file.
 struct FileNotes {
     private let path: String
-    private(set) var mistakes = NoteLines()
+    private(set) var errors = NoteLines()
     private(set) var warnings = NoteLines()
     /// Compiles the patterns in the file's conditions.
     let patterns: PatternBudget = PatternBudget()
@@ -14,7 +14,7 @@ struct FileNotes {
     init(path: String) { self.path = path }
 
     /// Records an error that makes the list unusable.
-    mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { mistakes.add(.finding, at(place), text()) }
+    mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { errors.add(.finding, at(place), text()) }
 
     /// Records a warning: the list can be used, but differs from what its writer may expect.
     mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(.advice, at(place), text()) }

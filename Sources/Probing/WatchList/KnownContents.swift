@@ -83,8 +83,8 @@ public struct KnownContents: Equatable, Sendable {
     /// Saves this value in the storage path, replacing its file atomically. This blocks on the disk.
     public func write(storagePath: String) throws {
         let (path, bytes): (String, [UInt8]) = (Self.path(in: storagePath), Array(try JSONEncoder().encode(readings)))
-        func failure() -> WatchMistakes {
-            WatchMistakes(remarks: [Remark(.finding, "\(path) cannot be written: \(fileReason(errno))")])
+        func failure() -> WatchListErrors {
+            WatchListErrors(remarks: [Remark(.finding, "\(path) cannot be written: \(fileReason(errno))")])
         }
         let descriptor: Int32 = unsafe open(path + ".new", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0o600)
         guard descriptor >= 0 else { throw failure() }

@@ -7,7 +7,7 @@ import Remarks
 struct ListMerger {
     private var warnings = NoteLines()
     private var guesses = NoteLines()
-    private var mistakes = NoteLines()
+    private var errors = NoteLines()
     private var known: [String: ListedTarget] = [:]
     /// Targets that repeat an earlier target's address with another module. They get names such as `db1#icmp`, and are added last, so that
     /// a generated name never displaces a target that already has that name.
@@ -30,7 +30,7 @@ struct ListMerger {
             let absence: String =
                 "no file has this name. If the cluster has targets, write them to it with 'quorum-exporter watch export --output FILE'. "
                 + "Otherwise write groups of targets, or [] for an empty list"
-            mistakes.add(.finding, shown, denial ?? absence)
+            errors.add(.finding, shown, denial ?? absence)
         } else {
             warnings.add(.advice, shown, denial ?? "no file has this name")
         }
@@ -48,16 +48,16 @@ struct ListMerger {
             entriesLeft = reader.entriesLeft
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
             moduleNames.formUnion(reader.targets.lazy.map(\.module))
-            mistakes.add(reader.notes.mistakes)
-            for listed in reader.targets where listed.target.hasChecks && reader.notes.mistakes.isEmpty {
+            errors.add(reader.notes.errors)
+            for listed in reader.targets where listed.target.hasChecks && reader.notes.errors.isEmpty {
                 for text in unusableChecks(listed.target) {
-                    mistakes.add(.finding, listed.place, "\(text); remove it, or change the module")
+                    errors.add(.finding, listed.place, "\(text); remove it, or change the module")
                 }
             }
             warnings.add(reader.notes.warnings)
             for guess in reader.guesses { guesses.add(.advice, guess.first.place, guess.text) }
         } catch {
-            mistakes.add(.finding, notes.at(error.place), error.text)
+            errors.add(.finding, notes.at(error.place), error.text)
         }
     }
 
@@ -90,7 +90,7 @@ struct ListMerger {
         } else if former.target != listed.target {
             let place: String = "\(name.quoted) is also at \(former.place)"
             guard listed.target.checkLabels.allSatisfy(former.target.labels.contains) else {
-                return mistakes.add(.finding, listed.place, "\(place) without this check; for both, name one with the label member")
+                return errors.add(.finding, listed.place, "\(place) without this check; for both, name one with the label member")
             }
             // A duplicate that differs only in ordinary labels gets mere advice, because lists often have one machine in several groups.
             var relabelled: Target = listed.target
@@ -100,7 +100,7 @@ struct ListMerger {
         }
     }
 
-    mutating func result(of files: WatchFiles) throws(WatchMistakes) -> LoadedTargets {
+    mutating func result(of files: WatchFiles) throws(WatchListErrors) -> LoadedTargets {
         for var listed in further {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
@@ -109,13 +109,13 @@ struct ListMerger {
         let masked: TargetList? = written.maskingSecrets()
         let size: Int = (masked ?? written).size
         if known.count > TargetList.maximumTargets {
-            mistakes.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
+            errors.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
         } else if size > TargetList.maximumBytes {
-            mistakes.add(
+            errors.add(
                 .finding, Remark.Place("the lists"),
                 "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
         }
-        guard mistakes.isEmpty else { throw WatchMistakes(remarks: mistakes.remarks) }
+        guard errors.isEmpty else { throw WatchListErrors(remarks: errors.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return LoadedTargets(
             list: masked ?? written, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,

@@ -81,7 +81,7 @@ struct TargetSpelling {
         var notes: FileNotes = FileNotes(path: "")
         let texts: [String: LabelText] = labels.reduce(into: [:]) { $0[$1.name] = LabelText(text: $1.value, place: .start) }
         let settings: GroupSettings = GroupSettings(texts: texts.filter { !$0.value.text.isEmpty }, context, notes: &notes)
-        guard notes.mistakes.isEmpty, case .success(let target) = Result(catching: { try settings.target(text) }) else { return nil }
+        guard notes.errors.isEmpty, case .success(let target) = Result(catching: { try settings.target(text) }) else { return nil }
         return target
     }
 }

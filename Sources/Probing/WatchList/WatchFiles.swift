@@ -25,7 +25,7 @@ public struct WatchFiles: Equatable, Sendable {
     ///
     /// - Parameter unusableChecks: a sentence for each check of a target that the target's module cannot apply. Each is an error.
     /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
-    public func read(unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchMistakes) -> LoadedTargets {
+    public func read(unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchListErrors) -> LoadedTargets {
         var merger = ListMerger()
         let selections = patterns.map(FileSelection.init)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
@@ -56,7 +56,7 @@ public struct WatchFiles: Equatable, Sendable {
 }
 
 /// The reasons why a list cannot be used.
-public struct WatchMistakes: Error, Equatable, Sendable, CustomStringConvertible {
+public struct WatchListErrors: Error, Equatable, Sendable, CustomStringConvertible {
     /// At least one error. Each says what was found, and what is allowed.
     public let remarks: [Remark]
 

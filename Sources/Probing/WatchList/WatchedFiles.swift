@@ -25,12 +25,12 @@ public struct WatchedFiles: Sendable {
     ///   - unusableChecks: as for `WatchFiles.read`.
     public mutating func poll(
         modules: ListModules = .builtIn, moduleDigest: UInt64? = nil, unusableChecks: (Target) -> [String] = { _ in [] }
-    ) -> Result<LoadedTargets, WatchMistakes>? {
+    ) -> Result<LoadedTargets, WatchListErrors>? {
         let files: WatchFiles = WatchFiles(patterns: patterns, modules: modules)
         let now: [FileStamp] = files.paths().map(FileStamp.init(path:))
         defer { last = now }
         if let read, read == (now, modules, moduleDigest) || now != last { return nil }
         read = (now, modules, moduleDigest)
-        return Result { () throws(WatchMistakes) in try files.read(unusableChecks: unusableChecks) }
+        return Result { () throws(WatchListErrors) in try files.read(unusableChecks: unusableChecks) }
     }
 }

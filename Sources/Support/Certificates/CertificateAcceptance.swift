@@ -12,10 +12,11 @@ public enum CertificateAcceptance: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - chain: the certificate and any intermediate ones, as a PEM text.
-    ///   - authorities: the CAs that all members trust, as a PEM text. The check ignores whether they or the certificate have expired.
-    public init(ofChain chain: String, by authorities: String) {
+    ///   - certificateAuthorities: the CAs that all members trust, as a PEM text. The check ignores whether they or the certificate have
+    ///     expired.
+    public init(ofChain chain: String, by certificateAuthorities: String) {
         var reason = CertificateError.buffer
-        switch unsafe quorum_certificate_accepted(chain, authorities, &reason) {
+        switch unsafe quorum_certificate_accepted(chain, certificateAuthorities, &reason) {
         case 1: self = .accepted
         case 0: self = .foreign
         default: self = .refused(CertificateError(reason).description)

@@ -19,8 +19,8 @@ public struct CertificateError: Error, Equatable, Sendable, CustomStringConverti
 
 /// Signs the certificates of one cluster.
 ///
-///     let authority = try CertificateAuthority(cluster: "production", days: 3_650, now: now)
-///     let member = try authority.issueMember("a", hosts: ["a.example"], days: 365, now: now)
+///     let ca = try CertificateAuthority(cluster: "production", days: 3_650, now: now)
+///     let member = try ca.issueMember("a", hosts: ["a.example"], days: 365, now: now)
 ///
 /// Times are seconds since 1970.
 public struct CertificateAuthority: Sendable {
@@ -38,7 +38,7 @@ public struct CertificateAuthority: Sendable {
         guard CertificateNames.isName(cluster) else { throw CertificateError(notAName: cluster) }
         let end = now + Int64(days) * CertificateAuthority.daySeconds
         issued = try CertificateAuthority.make(
-            name: "authority of \(cluster)", alternatives: ["URI:" + CertificateNames.authority(of: cluster)], purposes: "",
+            name: "authority of \(cluster)", alternatives: ["URI:" + CertificateNames.ca(of: cluster)], purposes: "",
             from: now - CertificateAuthority.headStartSeconds, until: end, by: nil)
         self.cluster = cluster
         expirySeconds = end
@@ -51,7 +51,7 @@ public struct CertificateAuthority: Sendable {
         guard let own = try CertificateDescription.all(in: issued.certificate).first else {
             throw CertificateError(description: "there is no certificate in it")
         }
-        let named = own.names.lazy.compactMap { CertificateNames.cluster(ofAuthority: $0) }.first
+        let named = own.names.lazy.compactMap { CertificateNames.cluster(ofCA: $0) }.first
         if let named, let cluster, named != cluster {
             throw CertificateError(description: "it is the CA of cluster \(named), not of \(cluster)")
         }

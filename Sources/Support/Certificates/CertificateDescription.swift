@@ -11,7 +11,7 @@ public struct CertificateDescription: Equatable, Sendable {
     /// The last second of the certificate's validity, as Unix time.
     public var notAfterSeconds: Int64 = 0
     /// Whether the certificate is a CA, which may sign other certificates.
-    public var isAuthority = false
+    public var isCA = false
     /// The whole certificate.
     public var der: [UInt8] = []
     /// The SHA-256 fingerprint of `der`.
@@ -37,7 +37,7 @@ public struct CertificateDescription: Equatable, Sendable {
             case QUORUM_PART_SHA256: sha256 = part.bytes
             case QUORUM_PART_NOT_BEFORE: notBeforeSeconds = part.number
             case QUORUM_PART_NOT_AFTER: notAfterSeconds = part.number
-            case QUORUM_PART_IS_AUTHORITY: isAuthority = part.number != 0
+            case QUORUM_PART_IS_AUTHORITY: isCA = part.number != 0
             case QUORUM_PART_NAME: name = part.printable
             case QUORUM_PART_ISSUER: issuer = part.printable
             case QUORUM_PART_URI, QUORUM_PART_HOST, QUORUM_PART_ADDRESS: if !part.bytes.isEmpty { names.append(part.printable) }

@@ -5,16 +5,16 @@ import Foundation
 /// Cluster and name are percent-encoded except for letters, digits, `-`, `.`, `_` and `~`.
 public enum CertificateNames {
     /// The URI that a node's certificate must carry.
-    public static func node(_ name: String, cluster: String) -> String { "\(authority(of: cluster))/node/\(encoded(name))" }
+    public static func node(_ name: String, cluster: String) -> String { "\(ca(of: cluster))/node/\(encoded(name))" }
 
     /// The URI in the certificate of a web client, such as Prometheus. This URI does not authenticate a member.
-    public static func client(_ name: String, cluster: String) -> String { "\(authority(of: cluster))/client/\(encoded(name))" }
+    public static func client(_ name: String, cluster: String) -> String { "\(ca(of: cluster))/client/\(encoded(name))" }
 
     /// The URI of a cluster's CA.
-    public static func authority(of cluster: String) -> String { scheme + encoded(cluster) }
+    public static func ca(of cluster: String) -> String { scheme + encoded(cluster) }
 
     /// The cluster that a CA's URI names; nil for any other URI, and for a name that `serve` would not take.
-    static func cluster(ofAuthority uri: String) -> String? {
+    static func cluster(ofCA uri: String) -> String? {
         guard uri.hasPrefix(scheme) else { return nil }
         let name = String(uri.dropFirst(scheme.count))
         return isName(name) ? name : nil

@@ -11,13 +11,13 @@ public struct CertificateTerm: Equatable, Sendable {
     /// only when all of them have.
     ///
     /// - Parameter warningDays: how many days before a certificate's expiry the warning begins, unless the certificate is short-lived.
-    public init(chain: [CertificateDescription] = [], authorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
-        let all: [CertificateDescription] = chain + authorities.sorted { $0.notAfterSeconds < $1.notAfterSeconds }.suffix(1)
+    public init(chain: [CertificateDescription] = [], certificateAuthorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
+        let all: [CertificateDescription] = chain + certificateAuthorities.sorted { $0.notAfterSeconds < $1.notAfterSeconds }.suffix(1)
         let warnings: [(Int64, Int64)] = all.enumerated().map { position, one in
             // Recognise a CA by its position, because a server's self-signed certificate often calls itself a CA.
-            let isAuthority: Int32 = position > 0 || chain.isEmpty ? 1 : 0
+            let isCA: Int32 = position > 0 || chain.isEmpty ? 1 : 0
             return (
-                quorum_certificate_warning_time(one.notBeforeSeconds, one.notAfterSeconds, warningDays, isAuthority), one.notAfterSeconds
+                quorum_certificate_warning_time(one.notBeforeSeconds, one.notAfterSeconds, warningDays, isCA), one.notAfterSeconds
             )
         }
         expiry = all.map(\.notAfterSeconds).min() ?? 0

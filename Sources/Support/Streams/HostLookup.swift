@@ -11,13 +11,13 @@ public enum HostLookupFailure: Error, Equatable, Sendable, CustomStringConvertib
     /// Neither the hosts file nor the name servers know an address for the name.
     case notFound
     /// The name servers have timed out, or cannot be reached.
-    case noAnswer
+    case noResponse
     case failed(String)
 
     public var description: String {
         switch self {
         case .notFound: "name not found"
-        case .noAnswer: "no response from the name server"
+        case .noResponse: "no response from the name server"
         case .failed(let reason): "name lookup failed: \(reason)"
         }
     }
@@ -62,7 +62,7 @@ public enum SystemNames {
     static func failure(_ status: CInt) -> HostLookupFailure {
         switch status {
         case EAI_NONAME, noAddressOfTheName: .notFound
-        case EAI_AGAIN: .noAnswer
+        case EAI_AGAIN: .noResponse
         default: .failed(unsafe String(cString: gai_strerror(status)))
         }
     }

@@ -37,8 +37,8 @@ import CTLS
         let key: [UInt8] = settings.key
         let identity: Int? = settings.chain.map { unsafe Int(quorum_context_set_identity(handle, $0, $0.count, key, key.count)) }
         if identity == QUORUM_IDENTITY_NO_CERTIFICATE { throw .noCertificate }
-        if let pem = settings.authorities, unsafe !quorum_context_trust(handle, pem, pem.count, settings.trustsIntermediates) {
-            throw .noAuthority
+        if let pem = settings.certificateAuthorities, unsafe !quorum_context_trust(handle, pem, pem.count, settings.trustsIntermediates) {
+            throw .noCA
         }
         switch identity {
         case nil, QUORUM_IDENTITY_SET: return

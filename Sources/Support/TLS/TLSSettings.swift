@@ -6,8 +6,8 @@ public struct TLSSettings: Sendable {
     /// The private key of `chain`, as PEM without a passphrase.
     public var key: [UInt8] = []
     /// The only trusted CAs, as PEM. The system's CAs are never used.
-    public var authorities: [UInt8]?
-    /// Whether an intermediate CA in `authorities` is trusted even without its root, as in Go.
+    public var certificateAuthorities: [UInt8]?
+    /// Whether an intermediate CA in `certificateAuthorities` is trusted even without its root, as in Go.
     public var trustsIntermediates: Bool = false
     /// How the peer's certificate is checked. By default a client verifies it, and a server asks for none. The caller must check the
     /// certificate's names.
@@ -26,7 +26,8 @@ public struct TLSSettings: Sendable {
     public enum Role: Sendable {
         case server
         case client
-        /// A client whose caller judges the server's chain with `TLSSession.judge`. It ignores `authorities` and `peerCertificates`.
+        /// A client whose caller judges the server's chain with `TLSSession.judge`. It ignores `certificateAuthorities` and
+        /// `peerCertificates`.
         case prober
     }
 
@@ -65,8 +66,8 @@ public enum TLSCurve: String, Sendable {
 public enum TLSSettingsError: Error, Equatable, Sendable {
     /// `chain` has no certificate, or a damaged one.
     case noCertificate
-    /// `authorities` has no certificate, or a damaged one.
-    case noAuthority
+    /// `certificateAuthorities` has no certificate, or a damaged one.
+    case noCA
     /// `key` has no private key, or one with a passphrase.
     case unusableKey
     /// The key does not belong to the certificate.

@@ -9,7 +9,7 @@ struct ConnectionState {
         /// nothing.
         case receiving(since: Instant)
         /// The request is complete, but its response is not ready.
-        case answering
+        case responding
         /// The response is on its way to the client.
         case sending(since: Instant)
         /// The server has closed its side and waits until the client closes its own.
@@ -20,8 +20,8 @@ struct ConnectionState {
     enum Verdict: String, Equatable {
         case slowRequest = "the request did not arrive in time"
         case idle = "no request for too long"
-        case stalledAnswer = "the response is not read"
-        case slowAnswer = "the response is read too slowly"
+        case stalledResponse = "the response is not read"
+        case slowResponse = "the response is read too slowly"
         case lingering = "the client did not close"
     }
 
@@ -39,7 +39,7 @@ struct ConnectionState {
     struct Limits: Equatable {
         var request: Int64
         var stall: Int64
-        var answer: Int64
+        var responseTime: Int64
         var idle: Int64
         var linger: Int64
     }
@@ -53,7 +53,7 @@ struct ConnectionState {
     /// Since when the connection has made no useful progress; `nil` while its request is being handled.
     ///
     /// Bytes of an unfinished request do not count as progress, so a client that sends its request very slowly is soon evicted for others.
-    var idleSince: Instant? { phase == .answering ? nil : lastUse }
+    var idleSince: Instant? { phase == .responding ? nil : lastUse }
 
     /// Records that bytes have arrived. On an idle connection, they begin a new request.
     mutating func bytesArrived(now: Instant) {
@@ -61,20 +61,20 @@ struct ConnectionState {
     }
 
     /// Records that the request is complete, or has been refused early.
-    mutating func requestEnded() { phase = .answering }
+    mutating func requestEnded() { phase = .responding }
 
-    mutating func answerBegan(now: Instant) {
+    mutating func responseBegan(now: Instant) {
         phase = .sending(since: now)
         lastUse = now
         unsent = 0
     }
 
     /// Records that the kernel has accepted a part of the response.
-    mutating func answerMoved(now: Instant) { lastUse = now }
+    mutating func responseMoved(now: Instant) { lastUse = now }
 
     /// Records that the kernel has accepted the last byte of the response.
     /// - Parameter closes: whether the connection closes after this response.
-    mutating func answerEnded(closes: Bool, now: Instant) {
+    mutating func responseEnded(closes: Bool, now: Instant) {
         phase = closes ? .closing(since: now) : .idle
         lastUse = now
     }
@@ -85,12 +85,12 @@ struct ConnectionState {
         switch phase {
         case .idle: return now - lastUse >= limits.idle ? .idle : nil
         case .receiving(let since): return now - since >= limits.request ? .slowRequest : nil
-        case .answering: return nil
+        case .responding: return nil
         case .sending(let since):
             if nowUnsent != unsent { lastUse = now }
             unsent = nowUnsent
-            if now - lastUse >= limits.stall { return .stalledAnswer }
-            return now - since >= limits.answer ? .slowAnswer : nil
+            if now - lastUse >= limits.stall { return .stalledResponse }
+            return now - since >= limits.responseTime ? .slowResponse : nil
         case .closing(let since): return now - since >= limits.linger ? .lingering : nil
         }
     }
@@ -100,12 +100,12 @@ extension ConnectionState.Limits {
     init(_ limits: WebLimits) {
         self.init(
             request: limits.requestTimeout.wholeNanoseconds, stall: limits.writeStallTimeout.wholeNanoseconds,
-            answer: limits.responseTimeout.wholeNanoseconds, idle: limits.idleTimeout.wholeNanoseconds,
+            responseTime: limits.responseTimeout.wholeNanoseconds, idle: limits.idleTimeout.wholeNanoseconds,
             linger: limits.lingerTimeout.wholeNanoseconds)
     }
 
     /// How often to check: four times within the shortest limit, but not more often than every 10 ms.
-    var checkPeriod: Int64 { max(10_000_000, min(request, stall, answer, idle, linger) / 4) }
+    var checkPeriod: Int64 { max(10_000_000, min(request, stall, responseTime, idle, linger) / 4) }
 }
 
 extension Duration {

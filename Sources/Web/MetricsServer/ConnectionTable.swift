@@ -56,7 +56,7 @@ actor ConnectionTable {
     func send(_ response: OutgoingResponse, on number: WebConnection.Number) {
         guard let connection = connections[number] else { return }
         connection.send(response)
-        makeRoom(forAnswerOf: connection)
+        makeRoom(forResponseOf: connection)
     }
 
     /// Closes the listeners and the idle connections. A connection with a request in flight closes after its response.
@@ -121,7 +121,7 @@ actor ConnectionTable {
     }
 
     /// Limits the memory of unread responses. Above the limit, it closes the connections whose responses have been stalled longest.
-    private func makeRoom(forAnswerOf newest: WebConnection) {
+    private func makeRoom(forResponseOf newest: WebConnection) {
         var held = connections.values.reduce(0) { $0 + $1.unsentBytes }
         while held > limits.unreadBytes {
             let others = connections.values.filter { $0 !== newest && $0.unsentBytes > 0 }

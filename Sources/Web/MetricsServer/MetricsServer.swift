@@ -12,7 +12,7 @@ public import WebSecurity
 ///
 /// On graceful shutdown:
 /// 1. The listeners and idle connections close.
-/// 2. Requests under way are answered.
+/// 2. Requests in flight get their responses.
 /// 3. After `WebLimits.shutdownGrace` the rest is cut off and its handlers are cancelled.
 public struct MetricsServer: Service {
     private let places: [Place]
@@ -95,7 +95,7 @@ public struct MetricsServer: Service {
             group.addTask { await stopWhenTold(table) }
             // Handle each request in its own task, because rendering a response would block the event loop.
             for await exchange in exchanges {
-                group.addTask { await table.send(responder.answer(exchange), on: exchange.connection) }
+                group.addTask { await table.send(responder.respond(exchange), on: exchange.connection) }
             }
             group.cancelAll()
         }

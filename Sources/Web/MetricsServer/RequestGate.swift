@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Counts the requests that are being answered, up to a maximum.
+/// Counts the requests that are in flight, up to a maximum.
 final class RequestGate: Sendable {
     private let maximum: Int
     private let inside = Mutex(0)

@@ -17,7 +17,7 @@ public struct Route: Sendable {
     public let admission: Admission
     /// Says before `handler` runs how much a request may compute.
     public let workload: @Sendable (WebRequest) -> Workload
-    /// Answers a request. An error that it throws is logged and answered with 500.
+    /// Responds to a request. An error that it throws is logged, and the response has status 500.
     public let handler: @Sendable (WebRequest) async throws -> WebResponse
 
     /// Creates a route.

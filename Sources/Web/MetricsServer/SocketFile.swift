@@ -33,7 +33,7 @@ final class SocketFile: Sendable {
     func prepare() throws(MetricsServerError) {
         if let kind = try kindOfFile() {
             guard kind == S_IFSOCK else { throw .cannotListen(path, reason: "there is a file that is no socket") }
-            guard !isAnswered else { throw .cannotListen(path, reason: "another process listens there") }
+            guard !mayHaveListener else { throw .cannotListen(path, reason: "another process listens there") }
             guard unsafe unlink(path) == 0 || errno == ENOENT else {
                 throw .cannotListen(path, reason: "the socket of a dead process cannot be removed: \(systemReason(errno))")
             }
@@ -75,7 +75,7 @@ final class SocketFile: Sendable {
     }
 
     /// Whether a process may be listening on the socket. Only a refused connection shows that the process is gone.
-    private var isAnswered: Bool {
+    private var mayHaveListener: Bool {
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return true }
         defer { close(descriptor) }

@@ -58,7 +58,7 @@ final class WebConnection {
 
     /// Sends the response to the request in flight.
     func send(_ response: OutgoingResponse) {
-        state.answerBegan(now: MonotonicClock.now)
+        state.responseBegan(now: MonotonicClock.now)
         stream.send(response.head(isHTTP10: reader.isHTTP10, closes: closes))
         stream.send(response.body)
     }
@@ -70,7 +70,7 @@ final class WebConnection {
     func stop() {
         switch state.phase {
         case .idle, .receiving: close()
-        case .answering, .sending: closes = true
+        case .responding, .sending: closes = true
         case .closing: break
         }
     }
@@ -138,8 +138,8 @@ final class WebConnection {
     private func noteProgress() {
         // Ignore progress outside a response, because a TLS handshake sends bytes too.
         guard case .sending = state.phase else { return }
-        guard unsentBytes == 0 else { return state.answerMoved(now: MonotonicClock.now) }
-        state.answerEnded(closes: closes, now: MonotonicClock.now)
+        guard unsentBytes == 0 else { return state.responseMoved(now: MonotonicClock.now) }
+        state.responseEnded(closes: closes, now: MonotonicClock.now)
         guard closes else { return readRequest() }
         guard !hasInputEnded else { return close() }
         // Close only the sending side. A full close with unread input would reset the connection, and the client could lose the last

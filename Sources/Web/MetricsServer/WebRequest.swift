@@ -1,6 +1,6 @@
 public import Exposition
 
-/// The method of a route. `HEAD` is no method of its own: it is answered as `GET`, without the body.
+/// The method of a route. `HEAD` is no method of its own: it is served as `GET`, without the body.
 public enum WebMethod: String, Sendable, CaseIterable, Comparable {
     case delete = "DELETE"
     case get = "GET"

@@ -21,31 +21,32 @@ struct WebResponder: Sendable {
     }
 
     /// Returns the response to a request. Calls `onRequest` after the request has released its slot.
-    func answer(_ exchange: Exchange) async -> OutgoingResponse {
+    func respond(_ exchange: Exchange) async -> OutgoingResponse {
         let began = ContinuousClock.now
         let incoming = exchange.request
         let target = RequestTarget(incoming.target)
         var label = "unknown"
-        var answer: WebResponse
+        var response: WebResponse
         if let refusal = await refusal(of: exchange) {
             report("unauthorized", refusal, since: began)
             return outgoing(refusal, to: incoming)
         }
         switch routes.match(method: incoming.method, path: target.path) {
         case .unknownPath:
-            answer = .text("not found. If a reverse proxy serves this port below a prefix, the proxy must remove that prefix.", status: 404)
+            response = .text(
+                "not found. If a reverse proxy serves this port below a prefix, the proxy must remove that prefix.", status: 404)
         case .otherMethods(let allow):
-            answer = .text("method not allowed", status: 405)
-            answer.headers.append(("Allow", allow))
+            response = .text("method not allowed", status: 405)
+            response.headers.append(("Allow", allow))
         case .found(let route):
             label = route.label
             let request = WebRequest(
                 method: route.method, target: target, fields: incoming.fields, body: incoming.body, remote: exchange.remote,
                 presence: exchange.presence)
-            answer = await admit(request, to: route)
+            response = await admit(request, to: route)
         }
-        report(label, answer, since: began)
-        return outgoing(answer, to: incoming)
+        report(label, response, since: began)
+        return outgoing(response, to: incoming)
     }
 
     /// The error response for a request that does not pass basic authentication; nil if it passes or needs no password.
@@ -61,21 +62,21 @@ struct WebResponder: Sendable {
         }
     }
 
-    private func outgoing(_ answer: WebResponse, to request: IncomingRequest) -> OutgoingResponse {
-        OutgoingResponse(answer, withoutBody: request.method == "HEAD", extra: security?.headers ?? [])
+    private func outgoing(_ response: WebResponse, to request: IncomingRequest) -> OutgoingResponse {
+        OutgoingResponse(response, withoutBody: request.method == "HEAD", extra: security?.headers ?? [])
     }
 
     private static func busy(_ reason: String) -> WebResponse {
-        var answer = WebResponse.text(reason, status: 503)
-        answer.headers.append(("Retry-After", "1"))
-        return answer
+        var response = WebResponse.text(reason, status: 503)
+        response.headers.append(("Retry-After", "1"))
+        return response
     }
 
     /// The response to a malformed or oversized request.
     func refusal(status: Int) -> OutgoingResponse {
-        let answer = WebResponse.text(status == 413 ? "request body too large" : "bad request", status: status)
-        report("invalid", answer, since: .now)
-        return OutgoingResponse(answer)
+        let response = WebResponse.text(status == 413 ? "request body too large" : "bad request", status: status)
+        report("invalid", response, since: .now)
+        return OutgoingResponse(response)
     }
 
     private func admit(_ request: WebRequest, to route: Route) async -> WebResponse {
@@ -92,8 +93,8 @@ struct WebResponder: Sendable {
         }
     }
 
-    private func report(_ label: String, _ answer: WebResponse, since began: ContinuousClock.Instant) {
-        onRequest(WebRequestReport(label: label, status: answer.status, duration: began.duration(to: .now)))
+    private func report(_ label: String, _ response: WebResponse, since began: ContinuousClock.Instant) {
+        onRequest(WebRequestReport(label: label, status: response.status, duration: began.duration(to: .now)))
     }
 }
 

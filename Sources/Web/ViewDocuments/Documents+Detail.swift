@@ -74,13 +74,13 @@ extension ProberDocument {
         phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
         certificateExpires = measurement.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) }
         certificateNote = measurement.certificateNote.isEmpty ? nil : measurement.certificateNote
-        let visited: [Address] = measurement.addresses.map { one in
+        let probed: [Address] = measurement.addresses.map { one in
             Address(
                 one.address, host: one.host.isEmpty ? nil : one.host, reason: one.reason.isEmpty ? nil : one.reason,
                 ageSeconds: one.ageMicroseconds.map(seconds),
                 certificateExpires: one.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) })
         }
-        addresses = visited.isEmpty ? nil : visited
+        addresses = probed.isEmpty ? nil : probed
         let probes: [Probe] = measurement.recent.codes.map { code in
             Probe(
                 result: code > 0 ? "success" : code < 0 ? "failure" : "no_result",

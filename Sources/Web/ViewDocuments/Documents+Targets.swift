@@ -69,7 +69,7 @@ extension Documents {
             let behind: Set<Int> = Set(positions.flatMap { dependents[$0] ?? [] })
             positions.removeAll(where: behind.contains)
             let outages = foldOutages(&positions, overview, view, apart: behind.union(dependents.keys)).prefix(question.limit)
-            let maintained = overview.groups(overview.putAside, with: .maintenance, at: positions)
+            let maintained = overview.groups(overview.inMaintenance, with: .maintenance, at: positions)
             positions = overview.positions(positions, without: .maintenance, of: maintained)
             let others = maintained.prefix(question.limit - outages.count).map { group in
                 var document = self.document(group, view)
@@ -222,14 +222,14 @@ package struct TargetsQuestion: Equatable, Sendable {
     var wantsLastDay: Bool = false
 
     /// An error in a request, in one line.
-    package struct Mistake: Error, Equatable {
+    package struct RequestError: Error, Equatable {
         package let text: String
     }
 
     init() {}
 
     /// Parses the query parameters that docs/api.md describes. Unknown parameters are ignored, as on all other routes.
-    package init(_ query: [(name: String, value: String)]) throws(Mistake) {
+    package init(_ query: [(name: String, value: String)]) throws(RequestError) {
         var (states, labels, text): ([TargetState], [Target.Label], String) = ([], [], "")
         var takesWarnings: Bool = false
         for (name, value) in query {
@@ -240,7 +240,7 @@ package struct TargetsQuestion: Equatable, Sendable {
             case "search": text += " " + value
             case "label":
                 guard let mark = value.firstIndex(of: ":"), mark != value.startIndex else {
-                    throw Mistake(text: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
+                    throw RequestError(text: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
                 }
                 labels.append(Target.Label(name: String(value[..<mark]), value: String(value[value.index(after: mark)...])))
             case "group": group = value
@@ -249,7 +249,7 @@ package struct TargetsQuestion: Equatable, Sendable {
             case "last_day": wantsLastDay = value == "true"
             case "limit":
                 guard let number = Int(value), (0...TargetList.maximumTargets).contains(number) else {
-                    throw Mistake(text: "limit is \"\(value)\"; allowed is a number from 0 to \(TargetList.maximumTargets)")
+                    throw RequestError(text: "limit is \"\(value)\"; allowed is a number from 0 to \(TargetList.maximumTargets)")
                 }
                 limit = number
             default: break
@@ -259,7 +259,7 @@ package struct TargetsQuestion: Equatable, Sendable {
         filter.takesWarnings = takesWarnings
     }
 
-    private static func states(_ text: String) throws(Mistake) -> [TargetState] {
+    private static func states(_ text: String) throws(RequestError) -> [TargetState] {
         var states: [TargetState] = []
         for name in text.split(separator: ",") {
             switch name {
@@ -270,7 +270,7 @@ package struct TargetsQuestion: Equatable, Sendable {
             case "unknown": states.append(.unknown)
             case "maintenance": states.append(.maintenance)
             case "warning": break
-            default: throw Mistake(text: "state is \"\(name)\"; allowed are \(Words.list(TargetsDocument.stateFilters))")
+            default: throw RequestError(text: "state is \"\(name)\"; allowed are \(Words.list(TargetsDocument.stateFilters))")
             }
         }
         return states

@@ -71,7 +71,7 @@ package struct Documents: Sendable {
         var document = view(snapshot)
         let age = freshness.age(of: snapshot, at: moment)
         document.leader = leader(snapshot.status)
-        document.isProven = false
+        document.isConfirmed = false
         document.ageSeconds = age.map { $0 / .seconds(1) }
         document.isStale = freshness.isStale(age, serveLimit: snapshot.serveLimit)
         for position in document.members.indices where document.isStale == true { document.members[position].page?.outdate() }
@@ -107,7 +107,7 @@ package struct Documents: Sendable {
             targets: targetEvents(snapshot.view.targetSet))
     }
 
-    package func error(_ failure: ProofFailure, _ snapshot: ReplicaSnapshot) -> ErrorDocument {
+    package func error(_ failure: LeadershipCheckFailure, _ snapshot: ReplicaSnapshot) -> ErrorDocument {
         ErrorDocument(error: failure.rawValue, message: failure.explanation, leader: leader(snapshot.status))
     }
 
@@ -194,7 +194,7 @@ package struct Documents: Sendable {
     func timestamp(_ time: WallTime) -> Timestamp { Timestamp(milliseconds: time.milliseconds) }
 }
 
-extension ProofFailure {
+extension LeadershipCheckFailure {
     /// The failure's reason as a human-readable sentence.
     var explanation: String {
         switch self {

@@ -10,7 +10,7 @@ extension FallbackSurvey {
     /// Nil if neither an address nor gzip fails.
     package var summary: String? {
         func cause(_ entry: Entry) -> String { Words.failure(entry.problem?.label ?? "") }
-        let hosts: [String?] = entries.filter(\.isFailing).compactMap(\.way.hop).map(\.host)
+        let hosts: [String?] = entries.filter(\.isFailing).compactMap(\.alternative.hop).map(\.host)
         let all: [(hop: Hop, entry: Entry)] = byAddress.filter { !$0.entry.isOutOfReach && hosts.contains($0.hop.host) }
         let failing: [String] = all.filter { $0.entry.isFailing }.map { "\($0.hop.words) (\(cause($0.entry)))" }
         guard !failing.isEmpty else {
@@ -35,7 +35,7 @@ extension FallbackSurvey {
 
     /// The entries of single addresses, sorted by host and then by address. The target's own host comes first.
     private var byAddress: [(hop: Hop, entry: Entry)] {
-        let all: [(hop: Hop, entry: Entry)] = entries.compactMap { entry in entry.way.hop.map { ($0, entry) } }
+        let all: [(hop: Hop, entry: Entry)] = entries.compactMap { entry in entry.alternative.hop.map { ($0, entry) } }
         return all.sorted { one, other in
             guard one.hop.host == other.hop.host else { return one.hop.host ?? "" < other.hop.host ?? "" }
             return one.hop.address.octets.lexicographicallyPrecedes(other.hop.address.octets)

@@ -10,21 +10,21 @@ package enum UptimePeriod {
     /// Parses the period from the query parameters `for`, `month`, `from` and `to`.
     ///
     /// - Parameter value: returns the value of the named query parameter.
-    package init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
+    package init(query value: (String) -> String?) throws(TargetsQuestion.RequestError) {
         let days: ReportDays?
         do {
             days = try ReportDays(month: value("month"), from: value("from"), to: value("to"))
         } catch {
-            throw TargetsQuestion.Mistake(text: error.text)
+            throw TargetsQuestion.RequestError(text: error.text)
         }
         if let days {
-            guard value("for") == nil else { throw TargetsQuestion.Mistake(text: "for ends now, so it excludes month, from and to") }
+            guard value("for") == nil else { throw TargetsQuestion.RequestError(text: "for ends now, so it excludes month, from and to") }
             self = .days(days)
             return
         }
         let text: String = value("for") ?? UptimeWindow.month.rawValue
         guard let window = UptimeWindow(rawValue: text) else {
-            throw TargetsQuestion.Mistake(text: "for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
+            throw TargetsQuestion.RequestError(text: "for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
         }
         self = .last(window)
     }

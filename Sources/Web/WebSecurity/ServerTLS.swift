@@ -11,14 +11,14 @@ public struct ServerTLS: Sendable {
     /// Builds the TLS context, and reads when the certificates expire.
     ///
     /// - Throws: which certificate or key cannot be used, with the line that names it.
-    init(_ tls: WebFile.TLS) throws(ConfigurationMistakes) {
-        do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.mistake(error, in: tls) }
+    init(_ tls: WebFile.TLS) throws(ConfigurationErrors) {
+        do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.configurationError(error, in: tls) }
         do {
             let chain = try CertificateDescription.all(in: String(decoding: tls.certificate.bytes, as: UTF8.self))
             // Warn only 14 days ahead, because ACME clients normally renew 30 days before the expiry.
             term = CertificateTerm(chain: chain, warningDays: 14)
         } catch {
-            throw Self.mistake(.noCertificate, in: tls)
+            throw Self.configurationError(.noCertificate, in: tls)
         }
         allowedClientNames = tls.allowedClientNames
     }
@@ -39,7 +39,7 @@ public struct ServerTLS: Sendable {
         var settings = TLSSettings(role: .server)
         settings.chain = tls.certificate.bytes
         settings.key = tls.key.bytes
-        settings.authorities = tls.clientAuthority?.bytes
+        settings.certificateAuthorities = tls.clientCA?.bytes
         settings.trustsIntermediates = true
         settings.peerCertificates = peerCertificates(tls.clientCertificates)
         // Pass on only the cipher suites of TLS 1.2 and older, which have `_WITH_` in their names. TLS 1.3's suites are not configurable.
@@ -52,18 +52,19 @@ public struct ServerTLS: Sendable {
         return settings
     }
 
-    private static func mistake(_ error: TLSSettingsError, in tls: WebFile.TLS) -> ConfigurationMistakes {
+    private static func configurationError(_ error: TLSSettingsError, in tls: WebFile.TLS) -> ConfigurationErrors {
         switch error {
-        case .noCertificate: mistake(tls.certificate, "contains no certificate")
-        case .noAuthority: mistake(tls.clientAuthority ?? tls.certificate, "contains no certificate")
-        case .unusableKey: mistake(tls.key, "contains no private key that can be used; one with a passphrase cannot")
-        case .foreignKey: mistake(tls.key, "does not belong to the certificate" + (tls.certificate.file.map { " in \($0)" } ?? ""))
-        case .refused(let reason): mistake(tls.certificate, "cannot be used: \(reason)")
+        case .noCertificate: configurationError(tls.certificate, "contains no certificate")
+        case .noCA: configurationError(tls.clientCA ?? tls.certificate, "contains no certificate")
+        case .unusableKey: configurationError(tls.key, "contains no private key that can be used; one with a passphrase cannot")
+        case .foreignKey:
+            configurationError(tls.key, "does not belong to the certificate" + (tls.certificate.file.map { " in \($0)" } ?? ""))
+        case .refused(let reason): configurationError(tls.certificate, "cannot be used: \(reason)")
         }
     }
 
-    private static func mistake(_ pem: WebFile.PEM, _ problem: String) -> ConfigurationMistakes {
-        ConfigurationMistakes(lines: ["\(pem.place): \(pem.file ?? "this text") \(problem)"])
+    private static func configurationError(_ pem: WebFile.PEM, _ problem: String) -> ConfigurationErrors {
+        ConfigurationErrors(lines: ["\(pem.place): \(pem.file ?? "this text") \(problem)"])
     }
 
     private static func peerCertificates(_ clients: WebFile.ClientCertificates) -> TLSSettings.PeerCertificates {

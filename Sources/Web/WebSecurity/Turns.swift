@@ -12,7 +12,7 @@ import Synchronization
 /// 2. Within each of the two classes, hosts take turns. A host with many requests waits behind its own requests.
 /// 3. When the queue is full, a waiting request is evicted: failed hosts lose one first, and then the host with the most requests.
 final class Turns: Sendable {
-    fileprivate struct Visitor {
+    fileprivate struct Waiter {
         let host: String
         let round: Int
         let enter: CheckedContinuation<Bool, Never>
@@ -21,7 +21,7 @@ final class Turns: Sendable {
     fileprivate struct State {
         var isTaken = false
         var round = 0
-        var waiting: [Visitor] = []
+        var waiting: [Waiter] = []
         /// The hosts whose last password was wrong, each with the sequence number of that failure.
         var failed: [String: Int] = [:]
         var failures = 0
@@ -64,7 +64,7 @@ final class Turns: Sendable {
                     if displaced == nil { return continuation }
                 }
                 let round = (own.map(\.round).max() ?? state.round) + 1
-                state.waiting.append(Visitor(host: host, round: round, enter: continuation))
+                state.waiting.append(Waiter(host: host, round: round, enter: continuation))
                 return displaced
             }
             refused?.resume(returning: false)
@@ -75,7 +75,7 @@ final class Turns: Sendable {
     ///
     /// - Parameter hasFailed: whether the password was wrong; nil if it was not checked.
     func leave(_ address: String, hasFailed: Bool?) {
-        let next: Visitor? = state.withLock { state in
+        let next: Waiter? = state.withLock { state in
             if let hasFailed { state.note(Turns.host(address), hasFailed: hasFailed) }
             return state.next()
         }
@@ -95,8 +95,8 @@ final class Turns: Sendable {
 }
 
 extension Turns.State {
-    mutating func next() -> Turns.Visitor? {
-        func isBefore(_ one: Turns.Visitor, _ other: Turns.Visitor) -> Bool {
+    mutating func next() -> Turns.Waiter? {
+        func isBefore(_ one: Turns.Waiter, _ other: Turns.Waiter) -> Bool {
             let hasFailed = (failed[one.host] != nil, failed[other.host] != nil)
             return hasFailed.0 == hasFailed.1 ? one.round < other.round : hasFailed.1
         }
@@ -112,7 +112,7 @@ extension Turns.State {
     /// Evicts the newest waiting request of the host that ranks highest for eviction (`Claim`), and returns its continuation. Returns nil
     /// if the newcomer's own host ranks at least as high.
     mutating func makeRoom(for newcomer: Turns.Claim) -> CheckedContinuation<Bool, Never>? {
-        let counts = waiting.reduce(into: [:]) { counts, visitor in counts[visitor.host, default: 0] += 1 }
+        let counts = waiting.reduce(into: [:]) { counts, waiter in counts[waiter.host, default: 0] += 1 }
         let claims = counts.map { host, count in (host: host, claim: Turns.Claim(hasFailed: failed[host] != nil, waiting: count)) }
         guard let last = claims.max(by: { $0.claim < $1.claim }), newcomer < last.claim,
             let position = waiting.lastIndex(where: { $0.host == last.host })

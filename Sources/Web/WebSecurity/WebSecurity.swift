@@ -14,7 +14,7 @@ public final class WebSecurity: Sendable {
         let file: WebFile
         let tls: ServerTLS?
 
-        init(_ file: WebFile) throws(ConfigurationMistakes) {
+        init(_ file: WebFile) throws(ConfigurationErrors) {
             self.file = file
             if let files = file.tls { tls = try ServerTLS(files) } else { tls = nil }
         }
@@ -29,7 +29,7 @@ public final class WebSecurity: Sendable {
     /// Applies a parsed web configuration file, and sets up TLS if the file asks for it.
     ///
     /// - Throws: what is wrong with the certificates, with the line that names them.
-    public init(_ file: WebFile) throws(ConfigurationMistakes) { settings = Mutex(try Settings(file)) }
+    public init(_ file: WebFile) throws(ConfigurationErrors) { settings = Mutex(try Settings(file)) }
 
     /// The path of the web configuration file, for messages.
     public var path: String { settings.withLock { $0.file.path } }
@@ -52,24 +52,24 @@ public final class WebSecurity: Sendable {
     /// - Returns: whether anything has changed.
     /// - Throws: all errors in the file. The former settings then stay active.
     @discardableResult
-    public func reload() throws(ConfigurationMistakes) -> Bool {
+    public func reload() throws(ConfigurationErrors) -> Bool {
         let former = settings.withLock { $0.file }
         let file = try WebFile.load(former.path)
         guard file != former else { return false }
         guard (file.tls == nil) == (former.tls == nil) else {
-            throw ConfigurationMistakes(lines: ["\(file.path): TLS is turned \(file.tls == nil ? "off" : "on"), which needs a restart"])
+            throw ConfigurationErrors(lines: ["\(file.path): TLS is turned \(file.tls == nil ? "off" : "on"), which needs a restart"])
         }
         // Refuse a reload that removes all passwords. The file may be empty only because the disk is full, or because an editor is about to
         // write it.
         guard former.users.isEmpty || !file.users.isEmpty else {
-            throw ConfigurationMistakes(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
+            throw ConfigurationErrors(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
         }
         let next = try Settings(file)
         settings.withLock { $0 = next }
         return true
     }
 
-    /// Whether a request may be answered.
+    /// Whether a request may be served.
     public enum Admission: Sendable, Equatable {
         case granted
         /// The name or password is missing or wrong.

@@ -38,8 +38,8 @@ import Testing
         #expect(press("7") == "rack r7 works again")
         #expect(servers.broken.count == 20 && servers.broken.contains("r10-01"))
         #expect(press("x") == nil)
-        #expect(servers.mendAll() == "all targets work again")
-        #expect(servers.broken.isEmpty && servers.mendAll() == nil)
+        #expect(servers.restoreAll() == "all targets work again")
+        #expect(servers.broken.isEmpty && servers.restoreAll() == nil)
     }
 
     @Test mutating func `s breaks a server that works, and the digit of its rack mends it`() throws {

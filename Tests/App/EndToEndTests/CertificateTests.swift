@@ -9,19 +9,19 @@ extension EndToEnd {
         /// Three founders and `d`, which is not started yet. Their authority is just being changed from `ours` to `next`, and `c` has a
         /// certificate of an authority below them.
         private func withCertifiedCluster(
-            by authorities: [String: String] = [:], _ body: (HarnessCluster) async throws -> Void
+            by certificateAuthorities: [String: String] = [:], _ body: (HarnessCluster) async throws -> Void
         ) async throws {
             let certificates = try CertificateFolder()
-            for authority in ["ours", "next", "theirs"] { try certificates.makeAuthority(authority) }
+            for ca in ["ours", "next", "theirs"] { try certificates.makeAuthority(ca) }
             try certificates.makeAuthority("below", signedBy: "next")
             try certificates.join(["ours", "next"], as: "both")
-            let authorities = ["b": "next", "c": "below"].merging(authorities) { $1 }
+            let certificateAuthorities = ["b": "next", "c": "below"].merging(certificateAuthorities) { $1 }
             var settings = try HarnessCluster.Settings(count: 3)
             settings.spares = 1
             for (name, days) in [("a", 11), ("b", 12), ("c", 13), ("d", 14)] {
-                let authority = authorities[name] ?? "ours"
+                let ca = certificateAuthorities[name] ?? "ours"
                 let files = try certificates.issue(
-                    name, uri: "quorum://test/node/\(name)", by: authority, trusting: authority == "theirs" ? authority : "both",
+                    name, uri: "quorum://test/node/\(name)", by: ca, trusting: ca == "theirs" ? ca : "both",
                     days: days)
                 if name == "c" { try certificates.join(["c", "below"], as: "c") }
                 settings.ownFlags[name] = files.flags

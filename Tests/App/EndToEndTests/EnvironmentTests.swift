@@ -83,14 +83,14 @@ extension EndToEnd.Environment {
         try await withCluster(of: 1) { cluster in
             let node = cluster.nodes[0]
             let certificates = try CertificateFolder()
-            for authority in ["ours", "theirs"] { try certificates.makeAuthority(authority) }
+            for ca in ["ours", "theirs"] { try certificates.makeAuthority(ca) }
             let own = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours")
             let foreign = try certificates.issue("f", uri: "quorum://test/node/a", by: "theirs", trusting: "ours")
             let web = cluster.folder + "/web.yml"
             try Data("tls_server_config:\n  cert_file: \(own.certificate)\n  key_file: \(foreign.key)".utf8).write(to: URL(filePath: web))
             let wrongKey = ["--cluster.tls-certificate=\(own.certificate)", "--cluster.tls-key=\(foreign.key)", own.flags[2]]
             let rows: [(flags: [String], words: [String])] = [
-                (foreign.flags, ["\(foreign.certificate): ", "was not issued by the CA in \(foreign.authority)"]),
+                (foreign.flags, ["\(foreign.certificate): ", "was not issued by the CA in \(foreign.ca)"]),
                 (wrongKey, ["\(foreign.key): ", "does not belong to the certificate in \(own.certificate)"]),
                 (["--web.config.file=\(web)"], ["\(foreign.key) does not belong to the certificate in \(own.certificate)"]),
                 (["--admin.socket=\(cluster.folder)/none/socket"], ["--admin.socket: ", "is in a directory that does not exist"]),

@@ -40,7 +40,7 @@ extension EndToEnd {
                     executable: "/usr/bin/openssl",
                     arguments: [
                         "s_server", "-www", "-accept", "127.0.0.1:\(port)", "-cert", files.certificate, "-key", files.key, "-CAfile",
-                        files.authority, "-Verify", "1", "-verify_return_error",
+                        files.ca, "-Verify", "1", "-verify_return_error",
                     ], logPath: "/dev/null")
             }
             defer { for server in servers { server.killAndWait() } }

@@ -46,12 +46,12 @@ extension EndToEnd {
 
         @Test func theSameListsServeFoundersNewMachinesAndNewDisks() async throws {
             try await withCluster(of: 3, spares: 1) { cluster in
-                let founders = cluster.nodes.prefix(3)
+                let bootstrapMembers = cluster.nodes.prefix(3)
                 let lists = [
-                    "--cluster.initial-members=" + founders.map { "\($0.name)=\($0.clusterAddress)" }.joined(separator: ","),
-                    "--cluster.join=" + founders.map(\.clusterAddress).joined(separator: ","),
+                    "--cluster.initial-members=" + bootstrapMembers.map { "\($0.name)=\($0.clusterAddress)" }.joined(separator: ","),
+                    "--cluster.join=" + bootstrapMembers.map(\.clusterAddress).joined(separator: ","),
                 ]
-                for node in founders { try node.start(lists) }
+                for node in bootstrapMembers { try node.start(lists) }
                 try await cluster.settled()
                 try cluster.node("d").start(lists)
                 try await waitUntilUp(["a", "b", "c", "d"], cluster)

@@ -66,7 +66,7 @@ extension EndToEnd {
                 try node.start(["--config.file=\(file)"])
                 try await eventually("an answer", within: .hangLimit) { try await ask(node, "/-/ready").hasSuffix("200") ? () : nil }
 
-                for path in [file, webFile, web.certificate, web.key, member.certificate, member.key, member.authority] {
+                for path in [file, webFile, web.certificate, web.key, member.certificate, member.key, member.ca] {
                     let content = try String(contentsOfFile: path, encoding: .utf8)
                     try write("none", to: path)
                     let refused = try await ask(node, "/-/reload", "--request", "POST")

@@ -72,7 +72,7 @@ private struct SecuredPort {
               cert_file: \(server.certificate)
               key_file: \(key ?? server.key)
               client_auth_type: RequireAndVerifyClientCert
-              client_ca_file: \(server.authority)
+              client_ca_file: \(server.ca)
               client_allowed_sans: [web://client]
             basic_auth_users:
               prometheus: \(passwordHash)
@@ -95,7 +95,7 @@ private struct SecuredPort {
     }
 
     private func curl(_ page: String, _ password: String?, _ showsCertificate: Bool, _ more: [String]) async throws -> String {
-        var arguments = ["--silent", "--max-time", "10", "--cacert", client.authority] + more
+        var arguments = ["--silent", "--max-time", "10", "--cacert", client.ca] + more
         if showsCertificate { arguments += ["--cert", client.certificate, "--key", client.key] }
         if let password { arguments += ["--user", "prometheus:\(password)"] }
         return try await Tool.run("/usr/bin/curl", arguments + ["https://127.0.0.1:\(node.webPort)\(page)"]).text
@@ -109,7 +109,7 @@ private struct SecuredPort {
             scrape_configs:
             - job_name: quorum
               scheme: https
-              tls_config: {ca_file: \(client.authority), cert_file: \(client.certificate), key_file: \(client.key)}
+              tls_config: {ca_file: \(client.ca), cert_file: \(client.certificate), key_file: \(client.key)}
               basic_auth: {username: prometheus, password: secret}
               static_configs: [{targets: ["127.0.0.1:\(node.webPort)"]}]
             """

@@ -22,7 +22,7 @@ import Testing
         try await withDriver { driver, _ in
             let routes = AdminRoutes(driver: driver)
             for (index, expected) in [(LogIndex(7), UInt64(7)), (nil, nil)] as [(LogIndex?, UInt64?)] {
-                let answer = try routes.answer(.done(index), done: "b is a voter")
+                let answer = try routes.respond(.done(index), done: "b is a voter")
                 let document = try JSONDecoder().decode(OutcomeDocument.self, from: Data(answer.body))
                 #expect(answer.status == 200 && document == OutcomeDocument(message: "b is a voter", index: expected))
             }
@@ -30,7 +30,7 @@ import Testing
                 (OperatorOutcome.refused("why"), 409, "refused"), (.unavailable("why"), 503, "unavailable"),
                 (.unknown("why"), 504, "outcome_unknown"),
             ] {
-                let answer = try routes.answer(outcome, done: "b is a voter")
+                let answer = try routes.respond(outcome, done: "b is a voter")
                 #expect(answer.status == status)
                 #expect(try JSONDecoder().decode(ErrorDocument.self, from: Data(answer.body)) == .init(error: error, message: "why"))
             }
@@ -154,7 +154,7 @@ import Testing
 
     @Test func aReasonThatSaysNothingIsNone() {
         for reason in [nil, "", "   "] {
-            #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.maintenance(seconds: "60", reason: reason).get() }
+            #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: reason).get() }
         }
         #expect(throws: Never.self) { try AdminRoutes.maintenance(seconds: "60", reason: " x").get() }
     }

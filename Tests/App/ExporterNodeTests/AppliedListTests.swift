@@ -29,7 +29,7 @@ import Testing
         #expect(changes.words == "adds 1, removes 38, changes 1" && changes.names?.added == ["new"] && changes.names?.changed == ["t1"])
         #expect(TargetChangesDocument(nil, of: targetSet).isEmpty)
         for wrong in [body.replacing("icmp", with: "udp"), "[]", ""] {
-            #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
+            #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
         }
     }
 }

@@ -9,18 +9,20 @@ import Testing
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct AskersTests {
     @Test func eachAskerGetsTheAnswerToItsQuestion() async {
         var askers = Askers()
-        let proof = await withCheckedContinuation { askers.answer(askers.add(.proof($0)), .proof(.failed(.stale))) }
-        #expect(proof == .failed(.stale))
-        let command = await withCheckedContinuation { askers.answer(askers.add(.command($0)), .command(.done(LogIndex(7)))) }
+        let leadershipCheck = await withCheckedContinuation {
+            askers.respond(askers.add(.leadershipCheck($0)), .leadershipCheck(.failed(.stale)))
+        }
+        #expect(leadershipCheck == .failed(.stale))
+        let command = await withCheckedContinuation { askers.respond(askers.add(.command($0)), .command(.done(LogIndex(7)))) }
         #expect(command == .done(LogIndex(7)))
-        let lookup = await withCheckedContinuation { askers.answer(askers.add(.lookup($0)), .lookup(.nothing("gone"))) }
+        let lookup = await withCheckedContinuation { askers.respond(askers.add(.lookup($0)), .lookup(.nothing("gone"))) }
         #expect(lookup == .nothing("gone"))
-        await withCheckedContinuation { askers.answer(askers.add(.stop($0)), .stopped) }
+        await withCheckedContinuation { askers.respond(askers.add(.stop($0)), .stopped) }
     }
 
     @Test func theEndOfTheNodeAnswersEveryone() async {
-        let proof = await withCheckedContinuation { end($0) { .proof($0) } }
-        #expect(proof == .failed(.leadershipLost))
+        let leadershipCheck = await withCheckedContinuation { end($0) { .leadershipCheck($0) } }
+        #expect(leadershipCheck == .failed(.leadershipLost))
         let command = await withCheckedContinuation { end($0) { .command($0) } }
         #expect(command == .unknown(OperatorWords.leaderLost), "it may have been done")
         let lookup = await withCheckedContinuation { end($0) { .lookup($0) } }
@@ -43,17 +45,17 @@ import Testing
         var askers = Askers()
         let outcome = await withCheckedContinuation { (command: CheckedContinuation<OperatorOutcome, Never>) in
             let ticket = askers.add(.command(command))
-            askers.answerStops()
-            askers.answer(ticket + 1, .none)
-            askers.answer(ticket, .command(.refused("later")))
-            askers.answer(ticket, .command(.refused("again")))
+            askers.respondToStops()
+            askers.respond(ticket + 1, .none)
+            askers.respond(ticket, .command(.refused("later")))
+            askers.respond(ticket, .command(.refused("again")))
         }
         #expect(outcome == .refused("later"))
         await withCheckedContinuation { stop in
             let ticket = askers.add(.stop(stop))
-            askers.answerStops()
-            askers.answerStops()
-            askers.answer(ticket, .stopped)
+            askers.respondToStops()
+            askers.respondToStops()
+            askers.respond(ticket, .stopped)
         }
     }
 

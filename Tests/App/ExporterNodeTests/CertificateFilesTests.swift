@@ -14,9 +14,9 @@ import WireFormat
 @Suite struct CertificateFilesTests {
     private let folder = FileManager.default.temporaryDirectory.appending(path: "certificates-\(UUID())").path
     private let now = Int64(Date.now.timeIntervalSince1970)
-    private let authority: CertificateAuthority
+    private let ca: CertificateAuthority
 
-    init() throws { authority = try CertificateAuthority(cluster: "test", days: 100, now: now) }
+    init() throws { ca = try CertificateAuthority(cluster: "test", days: 100, now: now) }
 
     private func write(_ text: String, to name: String) throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -28,7 +28,7 @@ import WireFormat
         let issued = try issuer.issueMember(name, hosts: [], days: days, now: now)
         try write(issued.certificate, to: "a.pem")
         try write(issued.key, to: "a.key")
-        try write(authority.issued.certificate, to: "authority.pem")
+        try write(ca.issued.certificate, to: "authority.pem")
     }
 
     private func configuration(_ more: [String] = []) throws -> NodeConfiguration {
@@ -42,7 +42,7 @@ import WireFormat
             try check()
             return []
         } catch {
-            return (error as? ConfigurationMistakes)?.lines ?? ["\(error)"]
+            return (error as? ConfigurationErrors)?.lines ?? ["\(error)"]
         }
     }
 
@@ -54,20 +54,20 @@ import WireFormat
 
     @Test func aCertificateThatTheOtherMembersWouldRefuseIsNamedBeforeTheStart() throws {
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        try issue(by: authority)
+        try issue(by: ca)
         #expect(try mistakes() == [[], []])
         try issue(by: try CertificateAuthority(cluster: "test", days: 100, now: now))
         let foreign = "\(folder)/a.pem: this certificate was not issued by the CA in \(folder)/authority.pem"
         #expect(try mistakes() == [[foreign], [foreign]])
-        try issue(by: authority, name: "b")
+        try issue(by: ca, name: "b")
         #expect(try mistakes().allSatisfy { $0.count == 1 && $0[0].contains("quorum://test/node/a") })
         #expect(!FileManager.default.fileExists(atPath: folder + "/store"))
     }
 
     @Test func aMistakeInTheWebFileIsNamedBeforeTheStart() throws {
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        try issue(by: authority)
-        let other = try authority.issueMember("b", hosts: [], days: 50, now: now)
+        try issue(by: ca)
+        let other = try ca.issueMember("b", hosts: [], days: 50, now: now)
         try write(other.key, to: "b.key")
         for (key, mistake) in [("a.key", nil), ("b.key", "does not belong to the certificate")] {
             try write("tls_server_config: {cert_file: \(folder)/a.pem, key_file: \(folder)/\(key)}\n", to: "web.yml")
@@ -90,7 +90,7 @@ import WireFormat
 
     @Test func theMembersCertificatesAreFollowed() throws {
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        try issue(by: authority)
+        try issue(by: ca)
         let own = Exporter.ownMember(try configuration(), id: NodeID(1))
         let secured = try Exporter.transportConfiguration(try configuration(), own: own)
         let hello = Exporter.hello(try configuration(), own: own, clusterID: nil, boot: BootID(1))
@@ -98,7 +98,7 @@ import WireFormat
             configuration: secured, hello: hello, executor: try sharedLoop.get(), logger: LogLines().logger,
             onEvent: { _ in })
         let files = try #require(FollowedFiles.memberCertificates(transport, secured))
-        try expectRenewal(of: files) { try issue(by: authority, days: 60) }
+        try expectRenewal(of: files) { try issue(by: ca, days: 60) }
         #expect(files.name == "the members' certificates" && files.words.changed == "certificates renewed")
         #expect(files.words.certificate == "this member's certificate" && files.words.consequence == "other members refuse it")
         try write("none", to: "a.pem")
@@ -111,10 +111,10 @@ import WireFormat
 
     @Test func theFileOfTheWebPortIsFollowedWithItsCertificate() throws {
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        try issue(by: authority)
+        try issue(by: ca)
         try write("tls_server_config: {cert_file: \(folder)/a.pem, key_file: \(folder)/a.key}\n", to: "web.yml")
         let files = FollowedFiles.web(try WebSecurity(try WebFile.load(folder + "/web.yml")))
-        try expectRenewal(of: files) { try issue(by: authority, days: 60) }
+        try expectRenewal(of: files) { try issue(by: ca, days: 60) }
         #expect(files.name == folder + "/web.yml" && files.words.changed.hasPrefix(files.name))
         #expect(files.words.certificate == "the web port's certificate")
         #expect(files.words.consequence == "browsers and Prometheus refuse it")

@@ -44,28 +44,28 @@ import Testing
         #expect(try check() == "runs already")
         try store.close()
         #expect(try check() == start)
-        if others.isEmpty { #expect(throws: ConfigurationMistakes.self) { try check([ConfigurationCheckTests.three]) } }
+        if others.isEmpty { #expect(throws: ConfigurationErrors.self) { try check([ConfigurationCheckTests.three]) } }
         // The store belongs to one member of one cluster.
         for flags in [["--cluster.name=test", "--cluster.member=b"], ["--cluster.name=other", "--cluster.member=a"]] {
             let other = try NodeConfiguration.load(arguments: flags + ["--storage.path=\(folder)"], environment: [:], hostName: "box")
-            let mistakes = #expect(throws: ConfigurationMistakes.self) { try Exporter.check(other) }
+            let mistakes = #expect(throws: ConfigurationErrors.self) { try Exporter.check(other) }
             #expect(mistakes?.lines.count == 1 && mistakes?.lines.first?.contains(folder) == true, "\(mistakes?.lines ?? [])")
         }
     }
 
     @Test func mistakesInAListOfServersAreFoundBesideThoseOfTheConfiguration() {
         let flags = ["--web.config.file=\(folder)/web.yml", "--watch.file=\(folder)/list.yml"]
-        let mistakes = #expect(throws: ConfigurationMistakes.self) { try Exporter.readToCheck(arguments: flags, environment: [:]) }
+        let mistakes = #expect(throws: ConfigurationErrors.self) { try Exporter.readToCheck(arguments: flags, environment: [:]) }
         #expect(mistakes?.lines.count == 2, "\(mistakes?.lines ?? [])")
         for (line, file) in zip(mistakes?.lines ?? [], ["web.yml", "list.yml"]) { #expect(line.contains(file)) }
-        let alone = #expect(throws: ConfigurationMistakes.self) { try Exporter.readToCheck(arguments: [flags[0]], environment: [:]) }
+        let alone = #expect(throws: ConfigurationErrors.self) { try Exporter.readToCheck(arguments: [flags[0]], environment: [:]) }
         #expect(alone?.lines.count == 1)
     }
 
     @Test func aNodeThatBothListsNameIsDialledOnce() throws {
         let flags = ["--cluster.member=a", ConfigurationCheckTests.three, "--cluster.join=127.0.0.1:10311,127.0.0.1:2,127.0.0.1:4"]
         let cluster = try NodeConfiguration.load(arguments: flags, environment: [:], hostName: "box").cluster
-        let peers = Exporter.StartingPoint.founding.peers(cluster)
+        let peers = Exporter.StartingPoint.bootstrapping.peers(cluster)
         #expect(peers.map(\.address) == ["127.0.0.1:3", "127.0.0.1:2", "127.0.0.1:4"] && peers.map(\.name) == ["c", "b", nil])
     }
 
@@ -82,7 +82,7 @@ import Testing
         }
         try Data("- targets: [1:2:3]\n".utf8).write(to: URL(filePath: file))
         // Addresses that are set aside for documentation, and files that are no certificates.
-        let mistakes = #expect(throws: ConfigurationMistakes.self) {
+        let mistakes = #expect(throws: ConfigurationErrors.self) {
             try check(
                 ["--watch.file=\(file)", "--cluster.listen-address=203.0.113.3:1"]
                     + (1...2).map { "--web.listen-address=203.0.113.\($0):1" }

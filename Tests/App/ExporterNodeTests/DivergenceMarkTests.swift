@@ -82,13 +82,13 @@ import Testing
     }
 
     @Test func aReasonIsNeededAndBoundedAsItWillBeWritten() throws {
-        #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.maintenance(seconds: "60", reason: nil).get() }
-        #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.maintenance(seconds: "60", reason: "").get() }
+        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: nil).get() }
+        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: "").get() }
         let longest = String(repeating: "x", count: 200)
         #expect(try AdminRoutes.maintenance(seconds: "60", reason: longest).get().reason == longest)
-        #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.maintenance(seconds: "60", reason: longest + "x").get() }
+        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: longest + "x").get() }
         // Control characters grow when they are escaped: every node must be able to read the entry.
         let controls = String(repeating: "\u{7}", count: 199)
-        #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.maintenance(seconds: "60", reason: controls).get() }
+        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: controls).get() }
     }
 }

@@ -98,7 +98,7 @@ import WireFormat
             await driver.waitForEnd()
             let error = try #require(await driver.failure)
             #expect("\(error)".contains(store.file), "\(error)")
-            #expect(await driver.prove(within: .seconds(600)) == .failed(.leadershipLost))
+            #expect(await driver.checkLeadership(within: .seconds(600)) == .failed(.leadershipLost))
         }
     }
 

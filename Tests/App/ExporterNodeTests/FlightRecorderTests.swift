@@ -28,11 +28,11 @@ import Testing
             var (recorder, replica) = try recorder(path)
             recorder.record(.start, at: moment(0))
             recorder.record(replica.start(at: moment(0)))
-            recorder.record(RecordedInput(.proofRequested(ticket: 1)), at: moment(1))
+            recorder.record(RecordedInput(.leadershipCheckRequested(ticket: 1)), at: moment(1))
             recorder.record([])
             recorder.finish(within: .seconds(120))
             let difference = try #require(try replay(path).difference)
-            #expect(difference.description == "input 2, effect 1: recorded was none, replayed is answerProof")
+            #expect(difference.description == "input 2, effect 1: recorded was none, replayed is respondToLeadershipCheck")
         }
     }
 
@@ -179,7 +179,7 @@ import Testing
         recorder.record(.start, at: moment(0))
         recorder.record(replica.start(at: moment(0)))
         for number in 1...count {
-            let input = ReplicaInput.proofRequested(ticket: UInt64(number))
+            let input = ReplicaInput.leadershipCheckRequested(ticket: UInt64(number))
             recorder.record(RecordedInput(input), at: moment(number))
             recorder.record(replica.handle(input, at: moment(number)))
         }

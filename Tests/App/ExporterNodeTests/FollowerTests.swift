@@ -52,7 +52,7 @@ import Testing
     @Test func aProofThatAFollowerCannotGiveIsNoFailure() async throws {
         try await withFollower { pages, voter in
             let telemetry = pages.facts.telemetry
-            func failures() -> UInt64 { telemetry.proofFailures.reduce(0) { $0 + $1.count } }
+            func failures() -> UInt64 { telemetry.leadershipCheckFailures.reduce(0) { $0 + $1.count } }
             let (before, after) = try await voter.whileLeading {
                 let before = failures()
                 for path in ["/metrics", "/cluster/metrics", "/api/v1/status"] { _ = try await pages.answer(path) }

@@ -31,17 +31,17 @@ import Testing
         try await withLeader { pages in
             let began = ContinuousClock.now
             let answer = try await answer(pages, path)
-            #expect(began.duration(to: .now) < LonePages.proofBudget, "it was told how long the reader waits")
+            #expect(began.duration(to: .now) < LonePages.leadershipCheckBudget, "it was told how long the reader waits")
             #expect(answer.status == 503 && answer.headers["Retry-After"] == "1" && answer.headers["X-Quorum-Leader"] == nil)
             let document = try JSONDecoder().decode(ErrorDocument.self, from: Data(answer.text.utf8))
-            #expect(document.error == "no_round" && document.message == ProofFailure.noRound.explanation, "\(answer.text)")
+            #expect(document.error == "no_round" && document.message == LeadershipCheckFailure.noRound.explanation, "\(answer.text)")
             #expect(pages.driver.snapshot.status.role == .leader)
         }
     }
 
     @Test func itsOtherPagesAnswerWithoutTheView() async throws {
         try await withLeader { pages in
-            func failures() -> UInt64 { pages.facts.telemetry.proofFailures.reduce(0) { $0 + $1.count } }
+            func failures() -> UInt64 { pages.facts.telemetry.leadershipCheckFailures.reduce(0) { $0 + $1.count } }
             let before = failures()
             let scrape = try await answer(pages, "/metrics")
             #expect(scrape.status == 200 && scrape.text.contains("\nquorum_view_serving 0\n"), "\(scrape.text.prefix(2_000))")

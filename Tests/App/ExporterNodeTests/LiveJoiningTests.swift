@@ -11,9 +11,9 @@ import Testing
     /// Writes the files of a member beside its store.
     ///
     /// - Returns: the flags for them.
-    private func certificates(of node: LiveNode, by authority: CertificateAuthority) throws -> [String] {
-        let issued = try authority.issueMember(node.name, hosts: [], days: 2, now: Int64(Date.now.timeIntervalSince1970))
-        let files = [("certificate", issued.certificate), ("key", issued.key), ("authority", authority.issued.certificate)]
+    private func certificates(of node: LiveNode, by ca: CertificateAuthority) throws -> [String] {
+        let issued = try ca.issueMember(node.name, hosts: [], days: 2, now: Int64(Date.now.timeIntervalSince1970))
+        let files = [("certificate", issued.certificate), ("key", issued.key), ("authority", ca.issued.certificate)]
         return try files.map { name, text in
             let path = "\(node.folder)-\(name).pem"
             try Data(text.utf8).write(to: URL(filePath: path))
@@ -24,12 +24,12 @@ import Testing
     /// Without certificates, anyone who reaches the port could outvote the members.
     @Test(arguments: [(false, []), (false, ["--cluster.allow-plaintext"]), (true, []), (true, ["--cluster.allow-plaintext"])])
     func onlyCertificatesGiveANewNodeAVoteWithoutAnOperator(hasCertificates: Bool, flags: [String]) async throws {
-        let authority = try CertificateAuthority(cluster: "test", days: 9, now: Int64(Date.now.timeIntervalSince1970))
+        let ca = try CertificateAuthority(cluster: "test", days: 9, now: Int64(Date.now.timeIntervalSince1970))
         try await withLiveNodes("a", "b") { nodes in
             let (a, b) = (nodes[0], nodes[1])
-            try await a.start(flags + (hasCertificates ? try certificates(of: a, by: authority) : []))
+            try await a.start(flags + (hasCertificates ? try certificates(of: a, by: ca) : []))
             let join = ["--cluster.join=\(a.members)"]
-            try await b.start(flags + join + (hasCertificates ? try certificates(of: b, by: authority) : []))
+            try await b.start(flags + join + (hasCertificates ? try certificates(of: b, by: ca) : []))
             func roles(_ answer: LiveNode.Answer) throws -> [String] {
                 answer.status == 200 ? try answer.document(StatusDocument.self).members.compactMap(\.role) : []
             }

@@ -47,7 +47,7 @@ actor LiveNode {
         let descriptor = unsafe open(logPath, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         let log = NodeLog(configuration.log, descriptor: descriptor)
         let reloader = Reloader(
-            running: configuration, read: { () throws(ConfigurationMistakes) in configuration }, log: log, startedAt: SystemClock.wall())
+            running: configuration, read: { () throws(ConfigurationErrors) in configuration }, log: log, startedAt: SystemClock.wall())
         // The signals of the whole test run are not for this node.
         let reload = ReloadService(reloader: reloader, hangUps: await SignalTrap([]))
         let services = try await assembleOncePortsAreFree(configuration, executor: try LoopExecutor(name: name), log: log, reload: reload)

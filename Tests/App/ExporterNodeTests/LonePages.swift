@@ -21,7 +21,7 @@ struct LonePages {
     let isStopping: StopFlag
     let documents: Documents
 
-    static let proofBudget = Duration.seconds(120)
+    static let leadershipCheckBudget = Duration.seconds(120)
 
     struct UnknownPath: Error { let path: String }
 
@@ -67,7 +67,7 @@ func withLonePages(
             clusterName: "test", webURL: testedNode.webURL, store: store, transport: transport, security: nil, telemetry: telemetry,
             probes: ProbeBoard(), log: log.output,
             reloader: Reloader(
-                running: configuration, read: { () throws(ConfigurationMistakes) in configuration }, log: log,
+                running: configuration, read: { () throws(ConfigurationErrors) in configuration }, log: log,
                 startedAt: SystemClock.wall()), member: testedNode.name, isStopping: isStopping, watcher: watcher,
             ownList: ownList, divergedAt: nil, modules: .withoutFile, windows: .withoutFile, servesProbeRoute: false, deliveries: nil,
             sendsWarnings: nil, setup: setup, findings: findings)
@@ -77,7 +77,7 @@ func withLonePages(
             explainer: nil)
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
-            telemetryPath: "/metrics", proofBudget: LonePages.proofBudget)
+            telemetryPath: "/metrics", leadershipCheckBudget: LonePages.leadershipCheckBudget)
         await driver.start(transport: transport, watcher: watcher)
         let all = LonePages(
             routes: pages.routes + AdminRoutes(driver: driver, listensForMembers: true).routes, driver: driver, facts: facts,

@@ -23,7 +23,7 @@ import Testing
                         startTimeout: .seconds(10)), explainer: nil)
                 let routes = WebRoutes(
                     driver: driver, facts: running.facts, renderer: ScrapeRenderer(), documents: documents,
-                    telemetry: running.facts.telemetry, telemetryPath: "/metrics", proofBudget: .seconds(10))
+                    telemetry: running.facts.telemetry, telemetryPath: "/metrics", leadershipCheckBudget: .seconds(10))
                 try await body(
                     LonePages(
                         routes: routes.routes, driver: driver, facts: running.facts, isStopping: running.isStopping, documents: documents))
@@ -44,8 +44,8 @@ import Testing
 
     @Test(arguments: [
         (NodeSettings.Start.joining, "a waits for x and y (not reached yet)."),
-        (.founding(initialNames: ["a", "x", "y"], mayJoin: false), "a waits for x and y (not reached yet)."),
-        (.founding(initialNames: ["a", "y"], mayJoin: false), "a waits for y (not reached yet)."),
+        (.bootstrapping(initialNames: ["a", "x", "y"], mayJoin: false), "a waits for x and y (not reached yet)."),
+        (.bootstrapping(initialNames: ["a", "y"], mayJoin: false), "a waits for y (not reached yet)."),
     ])
     func theStatusNamesTheNodesThatAreWaitedFor(start: NodeSettings.Start, title: String) async throws {
         try await withPages(start, peers: ["x:1", "y:2"]) { pages in

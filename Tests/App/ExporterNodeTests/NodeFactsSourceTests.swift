@@ -80,9 +80,9 @@ import WireFormat
             let other = source.replacing(
                 clusterName: "prod", webURL: "http://z.example:1", log: lost, member: "z", divergedAt: WallTime(milliseconds: 7))
             // The wait for the first view may have counted some.
-            let staleBefore = try #require(source.telemetry.proofFailures.first { $0.label == "stale" }).count
-            source.telemetry.proofFailed(.stale)
-            source.telemetry.requestAnswered(WebRequestReport(label: "/a", status: 404, duration: .zero))
+            let staleBefore = try #require(source.telemetry.leadershipCheckFailures.first { $0.label == "stale" }).count
+            source.telemetry.leadershipCheckFailed(.stale)
+            source.telemetry.requestServed(WebRequestReport(label: "/a", status: 404, duration: .zero))
             let snapshot = pages.driver.snapshot
             let facts = await other.facts(snapshot, servesView: false)
             #expect(facts.member == "z" && facts.clusterName == "prod" && facts.webURL == "http://z.example:1")
@@ -94,7 +94,7 @@ import WireFormat
                     .init(name: "cpu", success: true, duration: .milliseconds(1)),
                     .init(name: "load", success: false, duration: .seconds(2)),
                 ])
-            #expect(facts.proofFailures.first { $0.label == "stale" }?.count == staleBefore + 1)
+            #expect(facts.leadershipCheckFailures.first { $0.label == "stale" }?.count == staleBefore + 1)
             #expect(facts.httpRequests == [.init(handler: "/a", code: 404, count: 1)])
             #expect(facts.configReload == source.reloader.state && facts.configReload?.successful == true)
             #expect(facts.certificateExpiry == nil && facts.webCertificateExpiry == nil && facts.targetListDiffers == nil)
@@ -120,14 +120,14 @@ import WireFormat
 
     @Test func eachCountHasItsLabels() {
         let telemetry = NodeTelemetry()
-        for reason in [ProofFailure.stale, .timeout, .stale] { telemetry.proofFailed(reason) }
-        let failures = telemetry.proofFailures.map { "\($0.label) \($0.count)" }
+        for reason in [LeadershipCheckFailure.stale, .timeout, .stale] { telemetry.leadershipCheckFailed(reason) }
+        let failures = telemetry.leadershipCheckFailures.map { "\($0.label) \($0.count)" }
         #expect(failures == ["not_leader 0", "leadership_lost 0", "no_round 0", "stale 2", "timeout 1"])
-        telemetry.proofTook(.milliseconds(2))
-        telemetry.proofTook(.milliseconds(3))
-        #expect(telemetry.proofDuration.count == 2 && telemetry.proofDuration.sumNanoseconds == 5_000_000)
+        telemetry.leadershipCheckTook(.milliseconds(2))
+        telemetry.leadershipCheckTook(.milliseconds(3))
+        #expect(telemetry.leadershipCheckDuration.count == 2 && telemetry.leadershipCheckDuration.sumNanoseconds == 5_000_000)
         for (path, status) in [("/b", 200), ("/a", 503), ("/a", 200), ("/a", 503)] {
-            telemetry.requestAnswered(WebRequestReport(label: path, status: status, duration: .zero))
+            telemetry.requestServed(WebRequestReport(label: path, status: status, duration: .zero))
         }
         #expect(telemetry.requests.map { "\($0.handler) \($0.code) \($0.count)" } == ["/a 200 1", "/a 503 2", "/b 200 1"])
     }
@@ -137,7 +137,7 @@ import WireFormat
     @Test func aNodeThatHasEndedAnswersAtOnce() async throws {
         try await withLonePages { pages in
             await pages.driver.shutDown()
-            #expect(await pages.driver.prove(within: .seconds(600)) == .failed(.leadershipLost))
+            #expect(await pages.driver.checkLeadership(within: .seconds(600)) == .failed(.leadershipLost))
             let outcome = await pages.driver.request(.transferLeadership(nil), within: .seconds(600))
             guard case .unknown = outcome else { return #expect(Bool(false), "\(outcome)") }
             await pages.driver.stop(within: .seconds(600))
@@ -148,7 +148,7 @@ import WireFormat
 
     @Test func aFailureIsLoggedOnceAndDecidesTheExitStatus() {
         let failures: [(any Error, status: Int32, lines: Int)] = [
-            (ConfigurationMistakes(lines: ["one", "two"]), 2, 2), (NodeFailure.removed, 3, 1),
+            (ConfigurationErrors(lines: ["one", "two"]), 2, 2), (NodeFailure.removed, 3, 1),
             (NodeFailure.storeWentBack("a", .leaderWorks), 3, 1),
             (NodeFailure.diverged("x", member: "a"), 1, 1), (OtherError(), 1, 1),
         ]

@@ -33,11 +33,11 @@ extension AdminRoutes {
 extension WebRoutes {
     init(
         driver: NodeDriver, facts: NodeFactsSource, renderer: ScrapeRenderer, documents: Documents, telemetry: NodeTelemetry,
-        telemetryPath: String, proofBudget: Duration
+        telemetryPath: String, leadershipCheckBudget: Duration
     ) {
         self.init(
             driver: driver, facts: facts, renderer: renderer, documents: documents, telemetry: telemetry, telemetryPath: telemetryPath,
-            proofBudget: proofBudget, exportsLatency: true, polledSources: [], silences: nil, holds: PageHolds())
+            leadershipCheckBudget: leadershipCheckBudget, exportsLatency: true, polledSources: [], silences: nil, holds: PageHolds())
     }
 }
 

@@ -49,7 +49,7 @@ import Testing
             #expect(before > 0)
             try fillDisk(of: path)
             for ticket in 1...100 {
-                recorder.record(RecordedInput(.proofRequested(ticket: UInt64(ticket))), at: moment)
+                recorder.record(RecordedInput(.leadershipCheckRequested(ticket: UInt64(ticket))), at: moment)
                 recorder.queue.sync {}
             }
             recorder.finish(within: .seconds(120))
@@ -75,7 +75,7 @@ import Testing
                 #expect(file.write() == reason)
                 let ended = try size(path)
                 #expect(ended > begun, "the end is in the file")
-                file.add(.input(RecordedInput(.proofRequested(ticket: 1)), moment))
+                file.add(.input(RecordedInput(.leadershipCheckRequested(ticket: 1)), moment))
                 #expect(file.write() == nil)
                 #expect(try size(path) == ended, "nothing follows the end")
             }
@@ -89,7 +89,7 @@ import Testing
             file.add(.head(try head()))
             var reasons: [String] = []
             for ticket in 1...5_000 {
-                file.add(.input(RecordedInput(.proofRequested(ticket: UInt64(ticket))), moment))
+                file.add(.input(RecordedInput(.leadershipCheckRequested(ticket: UInt64(ticket))), moment))
                 file.add(.effects([]))
                 if let reason = file.write() { reasons.append(reason) }
             }

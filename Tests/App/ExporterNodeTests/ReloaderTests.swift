@@ -29,7 +29,7 @@ import Testing
         let log = NodeLog(first.log, descriptor: file)
         let reloader = Reloader(
             running: first,
-            read: { () throws(ConfigurationMistakes) in try .load(arguments: flags, environment: [:], hostName: "box") },
+            read: { () throws(ConfigurationErrors) in try .load(arguments: flags, environment: [:], hostName: "box") },
             log: log, startedAt: WallTime(milliseconds: 5), timeout: timeout)
         for step in steps { reloader.add(step) }
         #expect(reloader.state.successful)

@@ -91,9 +91,9 @@ import Testing
     @Test func anObstacleIsNamedWhileItMayKeepAServerFromBeingJudged() throws {
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { _ in }
         #expect(watcher.obstacle(in: try order(probe: .icmp).targetSet, of: "a") == nil)
-        for notice in [ProbeNotice.localTrouble("no memory"), .noAuthorities, .echoesNotPermitted] { watcher.received(notice) }
+        for notice in [ProbeNotice.localTrouble("no memory"), .noCertificateAuthorities, .echoesNotPermitted] { watcher.received(notice) }
         #expect(watcher.obstacle(in: try order(probe: .icmp).targetSet, of: "a") == ProbeNotice.echoesNotPermitted.description)
-        #expect(watcher.obstacle(in: try order(probe: .http).targetSet, of: "a") == ProbeNotice.noAuthorities.description)
+        #expect(watcher.obstacle(in: try order(probe: .http).targetSet, of: "a") == ProbeNotice.noCertificateAuthorities.description)
         #expect(watcher.obstacle(in: try order(probe: .tcp).targetSet, of: "a") == nil)
         #expect(watcher.obstacle(in: try order(probe: .icmp, isUp: true).targetSet, of: "a") == nil, "it is judged")
     }

@@ -26,7 +26,7 @@ import Testing
         )
         return WebRoutes(
             driver: pages.driver, facts: source, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,
-            telemetryPath: "/numbers", proofBudget: .seconds(10)
+            telemetryPath: "/numbers", leadershipCheckBudget: .seconds(10)
         ).routes
     }
 
@@ -70,11 +70,11 @@ import Testing
 
     @Test func eachProofIsTimed() async throws {
         try await withLonePages { pages in
-            let before = pages.facts.telemetry.proofDuration.count
+            let before = pages.facts.telemetry.leadershipCheckDuration.count
             for path in ["/numbers", "/cluster/metrics", "/api/v1/view", "/api/v1/status"] { _ = try await answer(routes(pages), path) }
-            #expect(pages.facts.telemetry.proofDuration.count == before + 4)
+            #expect(pages.facts.telemetry.leadershipCheckDuration.count == before + 4)
             for path in ["/http_sd", "/api/v1/events", "/api/v1/targets", "/"] { _ = try await answer(routes(pages), path) }
-            #expect(pages.facts.telemetry.proofDuration.count == before + 4, "these need none")
+            #expect(pages.facts.telemetry.leadershipCheckDuration.count == before + 4, "these need none")
         }
     }
 
@@ -120,11 +120,11 @@ import Testing
 
     @Test func theViewIsProvenUnlessTheReaderWantsTheCopy() async throws {
         try await withLonePages { pages in
-            for (query, isProven) in [("", nil), ("?proven=true", nil), ("?proven=false", false)] as [(String, Bool?)] {
+            for (query, isConfirmed) in [("", nil), ("?proven=true", nil), ("?proven=false", false)] as [(String, Bool?)] {
                 let answer = try await pages.answer("/api/v1/view" + query)
                 let view = try JSONDecoder().decode(ViewDocument.self, from: Data(answer.text.utf8))
-                #expect(answer.status == 200 && view.isProven == isProven, "\(query): \(answer.text)")
-                #expect((view.ageSeconds == nil) == (isProven == nil) && view.members.map(\.member) == ["a"])
+                #expect(answer.status == 200 && view.isConfirmed == isConfirmed, "\(query): \(answer.text)")
+                #expect((view.ageSeconds == nil) == (isConfirmed == nil) && view.members.map(\.member) == ["a"])
             }
             let refused = try await pages.answer("/api/v1/view?proven=maybe")
             #expect(refused.status == 400 && refused.text.contains(#"proven is \"maybe\"; allowed are true and false"#), "\(refused.text)")

@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    private func answer(_ status: Int, _ json: String) -> HTTPOutcome { .answered(status: status, body: Array(json.utf8)) }
+    private func answer(_ status: Int, _ json: String) -> HTTPOutcome { .responded(status: status, body: Array(json.utf8)) }
 
     @Test func `what was done is said with its index`() throws {
         let node = try socket()

@@ -46,15 +46,15 @@ import Testing
         try place.run("create-authority", "--cluster.name", "production")
         try place.run("issue", "a", "--address", "a.example", "--address", "10.0.0.1", "--days", "30")
         try place.run("issue", "b.example")
-        let (authority, a, b) = (
+        let (ca, a, b) = (
             try only(try place.text("authority.pem")), try only(try place.text("a.pem")), try only(try place.text("b.example.pem"))
         )
-        #expect(authority.isAuthority && authority.names == ["quorum://production"])
-        #expect(!a.isAuthority && a.names == ["quorum://production/node/a", "a.example", "10.0.0.1"] && a.issuer == authority.name)
+        #expect(ca.isCA && ca.names == ["quorum://production"])
+        #expect(!a.isCA && a.names == ["quorum://production/node/a", "a.example", "10.0.0.1"] && a.issuer == ca.name)
         #expect(b.names == ["quorum://production/node/b.example", "b.example"])
         let now = Int64(Date().timeIntervalSince1970)
         #expect(a.notBeforeSeconds < now - 3_000 && abs(a.notAfterSeconds - now - 30 * 86_400) < 100)
-        #expect(abs(b.notAfterSeconds - now - 365 * 86_400) < 100 && abs(authority.notAfterSeconds - now - 3_650 * 86_400) < 100)
+        #expect(abs(b.notAfterSeconds - now - 365 * 86_400) < 100 && abs(ca.notAfterSeconds - now - 3_650 * 86_400) < 100)
         for name in ["authority", "a", "b.example"] {
             #expect(try place.mode("\(name).key") == 0o600)
             #expect(try place.text("\(name).key").hasPrefix("-----BEGIN PRIVATE KEY-----"))
@@ -97,8 +97,8 @@ import Testing
         }
         try place.run("create-authority", "--force")
         try place.run("issue", "a", "--force")
-        let (certificate, authority) = (try place.text("a.pem"), try place.text("authority.pem"))
-        #expect(CertificateAcceptance(ofChain: certificate, by: authority) == .accepted, "both files are new")
+        let (certificate, ca) = (try place.text("a.pem"), try place.text("authority.pem"))
+        #expect(CertificateAcceptance(ofChain: certificate, by: ca) == .accepted, "both files are new")
     }
 
     @Test func aFileIsReplacedAsAWholeAndItsKeyStaysPrivate() throws {
@@ -149,7 +149,9 @@ import Testing
             try place.run("issue", "a")
         }
         let (own, foreign) = (try place.text("authority.pem"), try other.text("authority.pem"))
-        func acceptance(_ chain: String, by authorities: String) -> CertificateAcceptance { .init(ofChain: chain, by: authorities) }
+        func acceptance(_ chain: String, by certificateAuthorities: String) -> CertificateAcceptance {
+            .init(ofChain: chain, by: certificateAuthorities)
+        }
         #expect(try acceptance(place.text("a.pem"), by: own) == .accepted)
         #expect(try acceptance(place.text("a.pem"), by: foreign + own) == .accepted, "while a new authority replaces the former one")
         #expect(try acceptance(place.text("a.pem"), by: foreign) == .foreign)
@@ -183,7 +185,7 @@ import Testing
             ])
         #expect(CertificateText.lines(certificate, of: "a.pem", now: 9 * 86_400).last?.hasSuffix("expired 6 days ago") == true)
         #expect(CertificateText.lines(certificate, of: "a.pem", now: 0).last?.hasSuffix("not valid yet") == true)
-        (certificate.names, certificate.isAuthority) = ([], true)
+        (certificate.names, certificate.isCA) = ([], true)
         #expect(CertificateText.lines(certificate, of: "x", now: 0).prefix(2) == ["x: CA \"a\"", "  issued to   nobody"])
     }
 
@@ -230,10 +232,10 @@ import Testing
     }
 
     @Test func whoeverIssuedACertificateIsToldWhereItBelongs() throws {
-        let authority = try CertificateAuthority(cluster: "production", days: 10, now: 0)
+        let ca = try CertificateAuthority(cluster: "production", days: 10, now: 0)
         func words(_ more: String...) throws -> [Substring] {
             let issue = try #require(try CertificatesCommand.parseAsRoot(["issue", "a"] + more) as? CertificatesCommand.Issue)
-            return issue.words(authority, until: 86_400).split(separator: "\n")
+            return issue.words(ca, until: 86_400).split(separator: "\n")
         }
         let member = try words("--folder", "/x")
         #expect(member[0] == "/x/a.pem: the certificate of member a of cluster production, valid until 1970-01-02")

@@ -19,7 +19,7 @@ import Testing
         let listener = try Listener(at: request.endpoint)
         Thread.detachNewThread { listener.answerOnce("HTTP/1.1 200 OK\r\n" + rest) }
         switch withExtendedLifetime(scratch, { HTTPFetch.all([request], within: 60)[0] }) {
-        case .answered(_, let body): #expect(counts && body == Array("ok".utf8))
+        case .responded(_, let body): #expect(counts && body == Array("ok".utf8))
         case .failed(let reason): #expect(!counts && !AskedNode.isUnreached(reason), "\(reason)")
         }
     }
@@ -35,7 +35,7 @@ import Testing
             [silent.port, answering.port, LoopbackSocket.port(of: refusing)].map {
                 OperatorCommands.HTTPRequest(endpoint: .loopback(port: $0), path: "/x")
             }, within: 2)
-        #expect(outcomes == [.failed("no response"), .answered(status: 200, body: Array("ok".utf8)), .failed("Connection refused")])
+        #expect(outcomes == [.failed("no response"), .responded(status: 200, body: Array("ok".utf8)), .failed("Connection refused")])
         let head = [
             "GET /x HTTP/1.1", "Host: 127.0.0.1:\(answering.port)", "Accept: application/json", "X-Prometheus-Scrape-Timeout-Seconds: 2.0",
             "Accept-Encoding: gzip", "User-Agent: quorum-exporter", "Connection: close",
@@ -48,7 +48,7 @@ import Testing
         let body = Array(repeating: UInt8(ascii: "x"), count: 12 << 20)
         Thread.detachNewThread { listener.answerOnce("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok", afterBodyOf: body.count) }
         let request = OperatorCommands.HTTPRequest(endpoint: .loopback(port: listener.port), path: "/", method: "POST", body: body)
-        #expect(HTTPFetch.all([request], within: 30) == [.answered(status: 200, body: Array("ok".utf8))])
+        #expect(HTTPFetch.all([request], within: 30) == [.responded(status: 200, body: Array("ok".utf8))])
         #expect(listener.request.hasPrefix("POST / HTTP/1.1\r\n"))
         #expect(listener.request.contains("\r\nContent-Length: \(body.count)\r\n"))
         #expect(listener.request.hasSuffix("\r\n\r\n" + String(decoding: body, as: UTF8.self)))

@@ -27,9 +27,9 @@ import Testing
     @Test func `what a node answers to a command is text`() throws {
         let node = AskedNode(name: "/s", endpoint: try HTTPEndpoint.socket(path: "/s"), path: "", isSocket: true)
         let json = #"{"error":"refused","message":"1\u001b[2J\u009b\n"}"#
-        #expect(try Administration.line(.answered(status: 200, body: Array(json.utf8)), of: node) == #"1\u001b[2J\u009b\u000a"#)
+        #expect(try Administration.line(.responded(status: 200, body: Array(json.utf8)), of: node) == #"1\u001b[2J\u009b\u000a"#)
         let failure = #expect(throws: CommandFailure.self) {
-            try Administration.line(.answered(status: 409, body: Array(json.utf8)), of: node)
+            try Administration.line(.responded(status: 409, body: Array(json.utf8)), of: node)
         }
         #expect(failure?.description == #"1\u001b[2J\u009b\u000a"#)
     }

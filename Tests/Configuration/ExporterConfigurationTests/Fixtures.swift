@@ -13,7 +13,7 @@ func files(_ contents: [String: String] = [:], readOnly: String? = nil) -> Confi
 func load(
     _ arguments: [String] = [], environment: [String: String] = [:], file: String? = nil,
     files: ConfigurationFiles = files(), hostName: String = "box"
-) throws(ConfigurationMistakes) -> NodeConfiguration {
+) throws(ConfigurationErrors) -> NodeConfiguration {
     guard let file else {
         return try NodeConfiguration.load(arguments: arguments, environment: environment, files: files, hostName: hostName)
     }

@@ -57,7 +57,7 @@ import Testing
         #expect(configuration.cluster.initialMembers.map(\.address.description) == ["a.example:4", "b.example:4"])
         #expect(configuration.cluster.tls?.certificatePath == "c.pem")
         #expect(configuration.cluster.tls?.keyPath == "k.pem")
-        #expect(configuration.cluster.tls?.authorityPath == "a.pem")
+        #expect(configuration.cluster.tls?.caPath == "a.pem")
         #expect(configuration.cluster.allowsPlaintext)
         #expect(configuration.storagePath == "/s")
         #expect(configuration.raft.heartbeatInterval == .milliseconds(20))

@@ -177,8 +177,8 @@ import Testing
     }
 
     @Test func `a value is shown on one line, cut when it is long`() {
-        #expect(MistakeText.quoted("a\n\"\u{1B}") == "\"a\\u{a}\\\"\\u{1b}\"")
-        #expect(MistakeText.quoted(String(repeating: "x", count: 500)).count == 123)
+        #expect(ErrorText.quoted("a\n\"\u{1B}") == "\"a\\u{a}\\\"\\u{1b}\"")
+        #expect(ErrorText.quoted(String(repeating: "x", count: 500)).count == 123)
     }
 }
 

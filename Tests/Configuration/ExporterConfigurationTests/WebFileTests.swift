@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    private func load(_ text: String) throws(ConfigurationMistakes) -> WebFile {
+    private func load(_ text: String) throws(ConfigurationErrors) -> WebFile {
         try WebFile.load(
             "etc/web.yml",
             files: files(["etc/web.yml": text, "etc/a.pem": "certificate", "etc/a.key": "key", "/ca.pem": "authority"]))
@@ -50,7 +50,7 @@ import Testing
         let place = "etc/web.yml:2:14: tls_server_config.cert_file"
         #expect(tls.certificate == WebFile.PEM(place: place, file: "a.pem", bytes: Array("certificate".utf8)))
         #expect(tls.key.bytes == Array("key".utf8))
-        #expect(tls.clientAuthority?.bytes == Array("authority".utf8))
+        #expect(tls.clientCA?.bytes == Array("authority".utf8))
         #expect(tls.clientCertificates == .verified)
         #expect(tls.allowedClientNames == ["prometheus.example", "10.0.0.7"])
         #expect(tls.minimumVersion == .tls11)

@@ -128,7 +128,7 @@ import WireFormat
             "req -x509 -newkey \(certificate.key) -nodes -\(certificate.digest) -subj /CN=b -keyout b.key -out b.pem "
                 + "-CA \(certificate.issuer).pem -CAkey \(certificate.issuer).key "
                 + "-addext basicConstraints=CA:FALSE -addext subjectAltName=DER:\(names)")
-        return .init(certificate: "\(directory)/b.pem", key: "\(directory)/b.key", authority: "\(directory)/authority.pem")
+        return .init(certificate: "\(directory)/b.pem", key: "\(directory)/b.key", ca: "\(directory)/authority.pem")
     }
 
     /// Sends a hello and a frame together, with b's certificate. A rejection after them makes the node close the connection.

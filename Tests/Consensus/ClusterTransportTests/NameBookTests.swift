@@ -15,12 +15,12 @@ struct NameBookTests {
         book = NameBook(executor: executor, lookUp: names.addresses)
     }
 
-    private func find(_ host: String, within timeout: Duration = .seconds(120)) async throws -> NameBook.Answer {
+    private func find(_ host: String, within timeout: Duration = .seconds(120)) async throws -> NameBook.Response {
         try #require(await find(host, within: timeout, before: timeout + .seconds(1)))
     }
 
     /// As `find`, but nil when a timer of the same event loop comes first. Timers keep their order, however busy the machine is.
-    private func find(_ host: String, within timeout: Duration = .seconds(120), before limit: Duration) async -> NameBook.Answer? {
+    private func find(_ host: String, within timeout: Duration = .seconds(120), before limit: Duration) async -> NameBook.Response? {
         await withCheckedContinuation { continuation in
             executor.execute {
                 var waiting = Optional(continuation)
@@ -31,18 +31,18 @@ struct NameBookTests {
     }
 
     /// As `find`, once the lookup has ended. A dial does not wait for that where addresses are known.
-    private func findWithoutTimeout(_ host: String) async throws -> NameBook.Answer {
+    private func findWithoutTimeout(_ host: String) async throws -> NameBook.Response {
         let began = ContinuousClock.now
         var found = try await find(host)
-        while found.failure == .noAnswer, ContinuousClock.now - began < .seconds(120) {
+        while found.failure == .noResponse, ContinuousClock.now - began < .seconds(120) {
             try await Task.sleep(for: .milliseconds(10))
             found = try await find(host)
         }
         return found
     }
 
-    private func answer(_ addresses: [String], _ failure: HostLookupFailure? = nil) throws -> NameBook.Answer {
-        NameBook.Answer(addresses: try addresses.map { try #require(SocketAddress(ip: $0, port: 0)) }, failure: failure)
+    private func answer(_ addresses: [String], _ failure: HostLookupFailure? = nil) throws -> NameBook.Response {
+        NameBook.Response(addresses: try addresses.map { try #require(SocketAddress(ip: $0, port: 0)) }, failure: failure)
     }
 
     @Test func `a name keeps its last addresses while it is not found, and loses them to new ones`() async throws {
@@ -76,8 +76,8 @@ struct NameBookTests {
         _ = try await find("b.test")
         names.set("c.test", ["127.0.0.3"])
         for name in ["b.test", "c.test"] { names.hang(name) }
-        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noAnswer))
-        #expect(try await find("c.test", within: .milliseconds(20), before: .milliseconds(30)) == answer([], .noAnswer))
+        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noResponse))
+        #expect(try await find("c.test", within: .milliseconds(20), before: .milliseconds(30)) == answer([], .noResponse))
         names.release()
         #expect(try await find("c.test") == answer(["127.0.0.3"]))
     }
@@ -86,7 +86,7 @@ struct NameBookTests {
         defer { names.release() }
         for number in 1...NameBook.maximumLookups {
             names.hang("dead-\(number).test")
-            #expect(try await find("dead-\(number).test", within: .microseconds(1)) == answer([], .noAnswer))
+            #expect(try await find("dead-\(number).test", within: .microseconds(1)) == answer([], .noResponse))
         }
         names.set("b.test", ["127.0.0.2"])
         #expect(try await find("b.test") == answer([], .failed("64 others are in flight")))
@@ -108,11 +108,11 @@ struct NameBookTests {
         _ = try await findWithoutTimeout("b.test")
         names.hang("b.test")
         let asked = ContinuousClock.now
-        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noAnswer))
+        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noResponse))
         #expect(asked.duration(to: .now) >= .milliseconds(40))
         names.hang("c.test")
         let began = ContinuousClock.now
-        #expect(try await find("c.test", within: .milliseconds(400), before: .milliseconds(410)) == answer([], .noAnswer))
+        #expect(try await find("c.test", within: .milliseconds(400), before: .milliseconds(410)) == answer([], .noResponse))
         #expect(began.duration(to: .now) >= .milliseconds(390))
     }
 
@@ -122,7 +122,7 @@ struct NameBookTests {
         names.hang("b.test")
         async let first = find("b.test", within: .seconds(60))
         async let second = find("b.test", within: .seconds(60))
-        #expect(try await find("b.test", within: .milliseconds(20)) == answer([], .noAnswer), "one that has no more time")
+        #expect(try await find("b.test", within: .milliseconds(20)) == answer([], .noResponse), "one that has no more time")
         names.release()
         let both = try await [first, second]
         #expect(try both == [answer(["127.0.0.2", "127.0.0.3"]), answer(["127.0.0.2", "127.0.0.3"])])

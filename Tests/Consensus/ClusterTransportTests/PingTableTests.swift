@@ -19,7 +19,7 @@ struct PingTableTests {
         var pings = PingTable()
         let first = pings.begin(at: 0)
         let second = pings.begin(at: 1)
-        for at in 2..<Int64(PingTable.maximumUnanswered + 1) { _ = pings.begin(at: at) }
+        for at in 2..<Int64(PingTable.maximumPending + 1) { _ = pings.begin(at: at) }
         #expect(pings.end(first, at: 100) == nil)
         #expect(pings.end(second, at: 100) == .nanoseconds(99))
     }
@@ -28,11 +28,11 @@ struct PingTableTests {
         var pings = PingTable()
         let silent = (0..<1_000).map { pings.begin(at: $0) }
         #expect(zip(silent, silent.dropFirst()).allSatisfy { $0 < $1 }, "each has a number of its own")
-        #expect(pings.end(silent[999 - PingTable.maximumUnanswered], at: 5_000) == nil)
-        #expect(pings.end(silent[1_000 - PingTable.maximumUnanswered], at: 5_000) == .nanoseconds(4_000 + PingTable.maximumUnanswered))
+        #expect(pings.end(silent[999 - PingTable.maximumPending], at: 5_000) == nil)
+        #expect(pings.end(silent[1_000 - PingTable.maximumPending], at: 5_000) == .nanoseconds(4_000 + PingTable.maximumPending))
         #expect(pings.end(silent[999], at: 5_000) == .nanoseconds(4_001), "the last one")
         // As many as before may wait again.
-        let later = (0..<Int64(PingTable.maximumUnanswered)).map { pings.begin(at: 6_000 + $0) }
+        let later = (0..<Int64(PingTable.maximumPending)).map { pings.begin(at: 6_000 + $0) }
         for (number, sequence) in later.enumerated() {
             #expect(pings.end(sequence, at: 7_000) == .nanoseconds(1_000 - number), "answers in the order of the pings")
         }

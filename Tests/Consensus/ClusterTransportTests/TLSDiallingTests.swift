@@ -37,7 +37,7 @@ import WireFormat
     func name(uri: String, isAccepted: Bool) async throws {
         let files = try fixture.issue("b", uri: uri, by: "authority")
         let server = try PeerServer(
-            tls: try TLSPeer.server(.init(certificate: files.certificate, key: files.key, authority: files.authority))
+            tls: try TLSPeer.server(.init(certificate: files.certificate, key: files.key, ca: files.ca))
         ) { connection, count in
             if count == 1 { connection.say(PeerServer.greeting()) }
         }
@@ -65,7 +65,7 @@ import WireFormat
         let own = try fixture.member("a")
         let nodes = [
             try node("a", own),
-            try node("b", .init(certificate: issued.certificate, key: issued.key, authority: own.authority), incarnation: 2),
+            try node("b", .init(certificate: issued.certificate, key: issued.key, ca: own.ca), incarnation: 2),
         ]
         var endpoints: [PeerEndpoint] = []
         for node in nodes { endpoints.append(try await node.start()) }
@@ -81,9 +81,9 @@ import WireFormat
         var files = try fixture.member("b", by: "below", days: 90)
         try fixture.join(["b", "below"], as: "b")
         let now = Int64(Date().timeIntervalSince1970)
-        files.authority += ".long"
+        files.ca += ".long"
         try Data(try CertificateAuthority(cluster: "test", days: 300, now: now).issued.certificate.utf8)
-            .write(to: URL(filePath: files.authority))
+            .write(to: URL(filePath: files.ca))
         let end = try #require(try node("b", files).transport.certificateExpirySeconds)
         #expect((29...31).contains((end - now) / 86_400))
     }
@@ -110,7 +110,7 @@ import WireFormat
         let own = try fixture.member("a")
         let foreign = try fixture.member("b", by: "stranger")
         // Each of the two trusts its own authority only, or the other's as well.
-        let tolerant = TransportSecurity.TLSFiles(certificate: foreign.certificate, key: foreign.key, authority: own.authority)
+        let tolerant = TransportSecurity.TLSFiles(certificate: foreign.certificate, key: foreign.key, ca: own.ca)
         for (files, isReversed, words) in [
             (foreign, false, "the other side's certificate has expired or does not come from this node's CA"),
             (tolerant, true, "the other side does not know the CA of this node's certificate"),
@@ -128,15 +128,15 @@ import WireFormat
     @Test(.needs("openssl")) func `an expired certificate is refused, and both sides say whose it is`() async throws {
         let day: Int64 = 86_400
         let now = Int64(Date().timeIntervalSince1970)
-        let authority = try CertificateAuthority(cluster: "test", days: 100, now: now - 50 * day)
+        let ca = try CertificateAuthority(cluster: "test", days: 100, now: now - 50 * day)
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         func member(_ name: String, from start: Int64) throws -> TransportSecurity.TLSFiles {
-            let issued = try authority.issueMember(name, hosts: [], days: 10, now: start)
-            for (ending, text) in [("pem", issued.certificate), ("key", issued.key), ("authority", authority.issued.certificate)] {
+            let issued = try ca.issueMember(name, hosts: [], days: 10, now: start)
+            for (ending, text) in [("pem", issued.certificate), ("key", issued.key), ("authority", ca.issued.certificate)] {
                 try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name).\(ending)"))
             }
-            return .init(certificate: "\(folder)/\(name).pem", key: "\(folder)/\(name).key", authority: "\(folder)/\(name).authority")
+            return .init(certificate: "\(folder)/\(name).pem", key: "\(folder)/\(name).key", ca: "\(folder)/\(name).authority")
         }
         let a = try node("a", try member("a", from: now - 20 * day))
         let files = try member("b", from: now)

@@ -15,7 +15,7 @@ enum TLSPeer {
     /// - Parameter showing: whether to show the certificate.
     static func context(_ files: TransportSecurity.TLSFiles, showing: Bool = true) throws -> TLSContext {
         var settings = TLSSettings(role: .client)
-        settings.authorities = try read(files.authority)
+        settings.certificateAuthorities = try read(files.ca)
         if showing { (settings.chain, settings.key) = (try read(files.certificate), try read(files.key)) }
         return try TLSContext(settings)
     }

@@ -38,22 +38,22 @@ import WireFormat
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let now = Int64(Date().timeIntervalSince1970)
-        let authority = try CertificateAuthority(cluster: "test", days: 10, now: now)
+        let ca = try CertificateAuthority(cluster: "test", days: 10, now: now)
         func files(_ name: String, _ issued: IssuedCertificate) throws -> TransportSecurity.TLSFiles {
-            for (ending, text) in [("pem", issued.certificate), ("key", issued.key), ("authority", authority.issued.certificate)] {
+            for (ending, text) in [("pem", issued.certificate), ("key", issued.key), ("authority", ca.issued.certificate)] {
                 try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name).\(ending)"))
             }
-            return .init(certificate: "\(folder)/\(name).pem", key: "\(folder)/\(name).key", authority: "\(folder)/\(name).authority")
+            return .init(certificate: "\(folder)/\(name).pem", key: "\(folder)/\(name).key", ca: "\(folder)/\(name).authority")
         }
         let members = try ["a", "b"].map { name in
-            (name, TransportSecurity.mutualTLS(try files(name, try authority.issueMember(name, hosts: [], days: 5, now: now))))
+            (name, TransportSecurity.mutualTLS(try files(name, try ca.issueMember(name, hosts: [], days: 5, now: now))))
         }
         let nodes = try await TestNode.cluster(of: 2) { name in
             members.first { $0.0 == name }?.1 ?? .plaintext(beyondLoopback: false)
         }
         _ = try await nodes[0].awaitOpen(.outbound, to: nodes[1])
         _ = try await nodes[1].awaitOpen(.outbound, to: nodes[0])
-        let client = try files("c", try authority.issueClient("c", days: 5, now: now))
+        let client = try files("c", try ca.issueClient("c", days: 5, now: now))
         let frames = try await TLSPeer.greet(nodes[0].address, files: client, hello: TestNode.hello("c", incarnation: 3))
         guard case .rejection(let rejection) = frames.first else {
             Issue.record("answered \(frames)")
@@ -187,7 +187,7 @@ import WireFormat
         let folder = URL(filePath: files.key).deletingLastPathComponent()
         let broken = [
             (files.key, try Data(contentsOf: folder.appending(path: "other.key"))),
-            (files.certificate, try Data(contentsOf: folder.appending(path: "other.pem"))), (files.authority, Data("none".utf8)),
+            (files.certificate, try Data(contentsOf: folder.appending(path: "other.pem"))), (files.ca, Data("none".utf8)),
         ]
         for (path, content) in broken {
             let former = try Data(contentsOf: URL(filePath: path))
@@ -226,7 +226,7 @@ import WireFormat
         guard case .mutualTLS(let files) = right else { return }
         let now = Int64(Date().timeIntervalSince1970)
         let former = try CertificateAuthority(cluster: "test", days: 1, now: now).issued.certificate
-        try Data((former + String(contentsOfFile: files.authority, encoding: .utf8)).utf8).write(to: URL(filePath: files.authority))
+        try Data((former + String(contentsOfFile: files.ca, encoding: .utf8)).utf8).write(to: URL(filePath: files.ca))
         let b = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right)
         #expect((b.transport.certificateExpirySeconds ?? 0) > now + 9 * 86_400)
         await TestNode.shutdown([a, b])
@@ -246,11 +246,11 @@ import WireFormat
         try SystemCommand.run(["openssl", "ec", "-aes256", "-passout", "pass:secret", "-in", files.key, "-out", locked])
         let noKey = "contains no private key that can be used; one with a passphrase cannot"
         var mistakes: [(WritableKeyPath<TransportSecurity.TLSFiles, String>, String, String)] = [
-            (\.certificate, files.key, "contains no certificate"), (\.authority, files.key, "contains no certificate"),
+            (\.certificate, files.key, "contains no certificate"), (\.ca, files.key, "contains no certificate"),
             (\.key, files.certificate, noKey), (\.key, locked, noKey),
             (\.key, other.key, "this private key does not belong to the certificate in \(files.certificate)"),
         ]
-        for file in [\TransportSecurity.TLSFiles.certificate, \.key, \.authority] {
+        for file in [\TransportSecurity.TLSFiles.certificate, \.key, \.ca] {
             mistakes.append((file, files[keyPath: file] + ".missing", "cannot be read: No such file or directory"))
             mistakes.append((file, "/", "cannot be read: Is a directory"))
         }
@@ -279,9 +279,9 @@ import WireFormat
         files.key += ".missing"
         #expect { try TestNode(hello: hello, security: .mutualTLS(files)) } throws: { "\($0)".contains(files.key) }
         files.key = key
-        files.authority = "/dev/zero"
+        files.ca = "/dev/zero"
         #expect { try TestNode(hello: hello, security: .mutualTLS(files)) } throws: { "\($0)".contains("is larger than 1048576 bytes") }
-        files.authority = key
+        files.ca = key
         #expect { try TestNode(hello: hello, security: .mutualTLS(files)) } throws: { "\($0)".contains(key) }
     }
 }
@@ -289,17 +289,17 @@ import WireFormat
 extension CertificateFolder {
     /// The files of a member of the cluster "test".
     func member(
-        _ name: String, by authority: String = "authority", trusting trusted: String? = nil, days: Int = 10
+        _ name: String, by ca: String = "authority", trusting trusted: String? = nil, days: Int = 10
     ) throws -> TransportSecurity.TLSFiles {
-        let files = try issue(name, uri: "quorum://test/node/\(name)", by: authority, trusting: trusted, days: days)
-        return .init(certificate: files.certificate, key: files.key, authority: files.authority)
+        let files = try issue(name, uri: "quorum://test/node/\(name)", by: ca, trusting: trusted, days: days)
+        return .init(certificate: files.certificate, key: files.key, ca: files.ca)
     }
 
     /// A certificate, as the transport is given it.
     func security(
-        _ file: String, uri: String, by authority: String, trusting trusted: String? = nil, days: Int = 10
+        _ file: String, uri: String, by ca: String, trusting trusted: String? = nil, days: Int = 10
     ) throws -> TransportSecurity {
-        let files = try issue(file, uri: uri, by: authority, trusting: trusted, days: days)
-        return .mutualTLS(.init(certificate: files.certificate, key: files.key, authority: files.authority))
+        let files = try issue(file, uri: uri, by: ca, trusting: trusted, days: days)
+        return .mutualTLS(.init(certificate: files.certificate, key: files.key, ca: files.ca))
     }
 }

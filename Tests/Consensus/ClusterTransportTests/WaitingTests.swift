@@ -36,10 +36,10 @@ import WireFormat
         let others = ["b", "c", "d"].map { (name: String) in PeerEndpoint(name: name, address: "\(name):1") }
         let waiting = WaitingList(
             own: member("a", 1), peers: [peer("b", out: true, back: true), peer("c", problem: "connection refused"), peer("d")])
-        #expect(lines(waiting.founding(bootstrap, others: others)) == ["c c:1 connection refused", "d d:1 not reached yet"])
+        #expect(lines(waiting.bootstrapping(bootstrap, others: others)) == ["c c:1 connection refused", "d d:1 not reached yet"])
         bootstrap.take(hello("c", 3, cluster: ClusterID(high: 1, low: 1)))
         let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true, back: true), peer("d", problem: "no response")])
-        let reasons = elsewhere.founding(bootstrap, others: others).map(\.reason)
+        let reasons = elsewhere.bootstrapping(bootstrap, others: others).map(\.reason)
         #expect(reasons.first?.hasPrefix("it belongs to a cluster without this node") == true && reasons.last == "no response")
     }
 
@@ -48,7 +48,7 @@ import WireFormat
         for (name, id) in [("a", UInt64(1)), ("c", 3)] { bootstrap.take(hello(name, id)) }
         let waiting = WaitingList(own: member("b", 2), peers: [peer("a", out: true, back: true), peer("c", problem: "no response")])
         let others = ["a", "c"].map { (name: String) in PeerEndpoint(name: name, address: "\(name):1") }
-        #expect(lines(waiting.founding(bootstrap, others: others)) == ["a a:1 \(WaitingList.founds)"])
+        #expect(lines(waiting.bootstrapping(bootstrap, others: others)) == ["a a:1 \(WaitingList.bootstrapNote)"])
     }
 
     @Test func aMemberWaitsOnlyWhenTheVotersItReachesAreTooFew() {
@@ -83,14 +83,14 @@ import WireFormat
         var bootstrap: Bootstrap = Bootstrap(own: member("c", 3), initialNames: ["a", "c"])
         let behindNAT: WaitingList = WaitingList(own: member("c", 3), peers: [peer("a", out: true)])
         let expected: [String] = ["a a:1 reached, but it has not connected to this node at c:1"]
-        #expect(lines(behindNAT.founding(bootstrap, others: others)) == expected)
+        #expect(lines(behindNAT.bootstrapping(bootstrap, others: others)) == expected)
         #expect(lines(behindNAT.joining(through: others, refusal: nil)) == expected)
         bootstrap.take(hello("a", 1))
-        #expect(lines(behindNAT.founding(bootstrap, others: others)) == expected)
+        #expect(lines(behindNAT.bootstrapping(bootstrap, others: others)) == expected)
         var caller: TransportStatistics.Peer = peer("a", back: true, problem: "no response")
         caller.isHeard = true
         #expect(
-            lines(WaitingList(own: member("c", 3), peers: [caller]).founding(bootstrap, others: others))
+            lines(WaitingList(own: member("c", 3), peers: [caller]).bootstrapping(bootstrap, others: others))
                 == ["a a:1 no response at a:1, although it has connected to this node"])
     }
 

@@ -16,27 +16,27 @@ import WireFormat
 
     @Test func theFirstByNameFoundsOnceEveryInitialMemberHasAnswered() {
         var bootstrap = Bootstrap(own: member("a", id: 1), initialNames: ["c", "a", "b"])
-        #expect(bootstrap.founders == nil)
+        #expect(bootstrap.bootstrapMembers == nil)
         bootstrap.take(hello("c", id: 3))
-        #expect(bootstrap.founders == nil)
+        #expect(bootstrap.bootstrapMembers == nil)
         bootstrap.take(hello("b", id: 2))
-        #expect(bootstrap.founders == [member("a", id: 1), member("b", id: 2), member("c", id: 3)])
+        #expect(bootstrap.bootstrapMembers == [member("a", id: 1), member("b", id: 2), member("c", id: 3)])
     }
 
     @Test func nobodyElseFounds() {
         var bootstrap = Bootstrap(own: member("b", id: 2), initialNames: ["a", "b"])
         bootstrap.take(hello("a", id: 1))
-        #expect(bootstrap.founders == nil)
+        #expect(bootstrap.bootstrapMembers == nil)
     }
 
     @Test func aNodeAloneFoundsAtOnce() {
-        #expect(Bootstrap(own: member("a", id: 1), initialNames: ["a"]).founders == [member("a", id: 1)])
+        #expect(Bootstrap(own: member("a", id: 1), initialNames: ["a"]).bootstrapMembers == [member("a", id: 1)])
     }
 
     @Test func strangersDoNotCount() {
         var bootstrap = Bootstrap(own: member("a", id: 1), initialNames: ["a", "b"])
         bootstrap.take(hello("x", id: 9))
-        #expect(bootstrap.founders == nil)
+        #expect(bootstrap.bootstrapMembers == nil)
     }
 
     @Test func whoeverDoesNotFoundTakesNoOffenceAtAClusterFoundedMeanwhile() {
@@ -49,7 +49,7 @@ import WireFormat
         var bootstrap = Bootstrap(own: member("a", id: 1), initialNames: ["a", "b", "c"])
         bootstrap.take(hello("b", id: 2))
         bootstrap.take(hello("c", id: 3, clusterID: ClusterID(high: 1, low: 1)))
-        #expect(bootstrap.founders == nil)
+        #expect(bootstrap.bootstrapMembers == nil)
         #expect(bootstrap.refusal?.contains("c already belongs to cluster") == true)
     }
 }

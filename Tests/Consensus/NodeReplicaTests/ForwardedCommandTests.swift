@@ -92,7 +92,7 @@ import WireFormat
         let request = try follower.forward(remove)
         follower.hear(term: 3, on: follower.c)
         let reply = Frame.operatorReply(OperatorReply(sequence: request.sequence, refusal: nil, index: LogIndex(8)))
-        #expect(follower.node.take(.network(.frame(reply, on: follower.b))).contains(.answerCommand(ticket: 1, .done(LogIndex(8)))))
+        #expect(follower.node.take(.network(.frame(reply, on: follower.b))).contains(.respondToCommand(ticket: 1, .done(LogIndex(8)))))
         #expect(follower.pass(.milliseconds(600)) == [], "it is answered once")
     }
 
@@ -159,7 +159,7 @@ import WireFormat
         reply.code = code
         let expected: OperatorOutcome = isAdded ? .done(nil) : .refused(words, code: code ?? .other)
         let effects = follower.node.take(.network(.frame(.operatorReply(reply), on: follower.b)))
-        #expect(effects.contains(.answerCommand(ticket: 1, expected)))
+        #expect(effects.contains(.respondToCommand(ticket: 1, expected)))
     }
 
     @Test(arguments: RefusalCode.allCases) func aCodeTravelsBesideItsWords(code: RefusalCode) throws {
@@ -172,5 +172,5 @@ import WireFormat
 }
 
 extension [NodeEffect] {
-    fileprivate var answers: [OperatorOutcome] { compactMap { if case .answerCommand(_, let outcome) = $0 { outcome } else { nil } } }
+    fileprivate var answers: [OperatorOutcome] { compactMap { if case .respondToCommand(_, let outcome) = $0 { outcome } else { nil } } }
 }

@@ -10,7 +10,7 @@ import WireFormat
 
     /// The node after `b` has responded without a cluster.
     private func started() throws -> TestedNode {
-        var node = try TestedNode(.founding(initialNames: ["a"], mayJoin: true), firstPeers: peers)
+        var node = try TestedNode(.bootstrapping(initialNames: ["a"], mayJoin: true), firstPeers: peers)
         #expect(node.hellos.last?.clusterID == nil)
         #expect(node.hellos.last?.bootstrapped == true, "other founders must not count on it")
         node.take(.portsOpened)
@@ -20,7 +20,7 @@ import WireFormat
     }
 
     private func awaited(by node: TestedNode) -> [String]? {
-        if case .founding(let bootstrap) = node.node.waiting { bootstrap.awaitedAddresses } else { nil }
+        if case .bootstrapping(let bootstrap) = node.node.waiting { bootstrap.awaitedAddresses } else { nil }
     }
 
     @Test(arguments: [nil, Rejection.Reason.certificateMismatch, .otherCluster, .unknownMember, .stopping])

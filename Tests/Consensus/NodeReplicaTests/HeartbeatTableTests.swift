@@ -13,7 +13,7 @@ struct HeartbeatTableTests {
                 table.sent(round: UInt64(round), to: peer, at: now, interval: .milliseconds(100), counters: &counters)
                 // The replies come in pairs.
                 guard responds, round % 2 == 0, round > 4 else { continue }
-                for earlier in [4, 3] { table.answered(round: UInt64(round) - UInt64(earlier), by: peer, at: now, counters: &counters) }
+                for earlier in [4, 3] { table.responded(round: UInt64(round) - UInt64(earlier), by: peer, at: now, counters: &counters) }
             }
             return (counters.heartbeatFailures[peer] ?? 0) - before
         }

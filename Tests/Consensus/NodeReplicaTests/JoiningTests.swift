@@ -129,13 +129,13 @@ import WireFormat
     @Test func silenceIsExplainedOnce() {
         var joining = Joining(own: own)
         joining.greeted(by: hello("a", id: 1))
-        for _ in 1..<Joining.unansweredLimit {
+        for _ in 1..<Joining.maximumWithoutResponse {
             _ = joining.next(sequence: 1, governing: nil, applied: nil)
             #expect(joining.complaint() == nil)
         }
         _ = joining.next(sequence: 1, governing: nil, applied: nil)
         #expect(joining.complaint()?.contains("can the members dial this node at d:1?") == true)
-        for _ in 0..<Joining.unansweredLimit { _ = joining.next(sequence: 1, governing: nil, applied: nil) }
+        for _ in 0..<Joining.maximumWithoutResponse { _ = joining.next(sequence: 1, governing: nil, applied: nil) }
         #expect(joining.complaint() == nil)
     }
 }

@@ -156,10 +156,10 @@ import WireFormat
         moved.listenAddress = "new:1"
         _ = neighbours.accept(ConnectionID(1), Guests.outbound(Guests.hello("c", incarnation: 3, boot: 30)), at: now)
         _ = neighbours.accept(ConnectionID(2), Guests.inbound(moved), at: now)
-        #expect(neighbours.answer(of: NodeID(3)) == nil)
+        #expect(neighbours.response(of: NodeID(3)) == nil)
         _ = neighbours.closed(ConnectionID(1))
         _ = neighbours.accept(ConnectionID(3), Guests.outbound(moved), at: now)
-        #expect(neighbours.answer(of: NodeID(3))?.listenAddress == "new:1")
+        #expect(neighbours.response(of: NodeID(3))?.listenAddress == "new:1")
     }
 
     @Test func aMemberCannotMoveToTheAddressOfAnother() {

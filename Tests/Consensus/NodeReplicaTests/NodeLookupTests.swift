@@ -44,7 +44,7 @@ import WireFormat
     @Test(arguments: [(1, 1), (60, 5)]) func anEmptyAddressIsDialledUntilTheTimeout(given: Int, seconds: Int) throws {
         var tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])])
         func outcomes() -> [NodeLookup.Outcome] {
-            tested.effects.compactMap { if case .answerLookup(_, let outcome) = $0 { outcome } else { nil } }
+            tested.effects.compactMap { if case .respondToLookup(_, let outcome) = $0 { outcome } else { nil } }
         }
         tested.take(.lookup(NodeLookup(name: "d", address: "d:1", within: .seconds(given)), replacing: nil, ticket: 1))
         for (address, isRefused) in [("d:1", false), ("d:1", true), ("x:1", false)] {

@@ -53,7 +53,7 @@ import WireFormat
     @Test func anInitialMemberThatFindsTheClusterFoundedWithoutItAsksToJoin() throws {
         let others = [member(2, "b"), member(3, "c")]
         let peers = others.map { PeerEndpoint(name: $0.name, address: $0.address) }
-        var node = try TestedNode(.founding(initialNames: ["a", "b", "c"], mayJoin: true), firstPeers: peers)
+        var node = try TestedNode(.bootstrapping(initialNames: ["a", "b", "c"], mayJoin: true), firstPeers: peers)
         let leader = node.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
         let both = Membership(clusterID: TestedNode.clusterID, members: others + [member(7, "a", .learner)])
         let entry = LogEntry(index: LogIndex(1), term: Term(1), content: .membership(both))
@@ -67,16 +67,16 @@ import WireFormat
 
     /// It has no list of initial members. The others have one, and must not count on it from the first moment on.
     @Test func aNodeThatFoundsAClusterOfItselfSaysSoBeforeItHasDone() throws {
-        let lone = try TestedNode(.founding(initialNames: ["a"], mayJoin: false))
+        let lone = try TestedNode(.bootstrapping(initialNames: ["a"], mayJoin: false))
         #expect(lone.hellos.last?.clusterID == TestedNode.clusterID)
-        let one = try TestedNode(.founding(initialNames: ["a", "b"], mayJoin: false))
+        let one = try TestedNode(.bootstrapping(initialNames: ["a", "b"], mayJoin: false))
         #expect(one.hellos.last?.clusterID == nil)
     }
 
     /// It has greeted them as a node without a cluster. One of them may found a cluster too, and count this node in.
     @Test func aFounderPartsFromWhomItHasNotFoundedTheClusterWith() throws {
         let peers = [PeerEndpoint(name: "b", address: "b:1")]
-        var node = try TestedNode(.founding(initialNames: ["a", "b"], mayJoin: false), firstPeers: peers)
+        var node = try TestedNode(.bootstrapping(initialNames: ["a", "b"], mayJoin: false), firstPeers: peers)
         node.take(.portsOpened)
         let stranger = node.meet(Guests.hello("d", incarnation: 9))
         let founder = node.meet(Guests.hello("b", incarnation: 2))
@@ -86,7 +86,7 @@ import WireFormat
     }
 
     @Test func aNodeThatBelongsToNoClusterStopsAtOnce() throws {
-        var waiting = try TestedNode(.founding(initialNames: ["a", "b"], mayJoin: false))
+        var waiting = try TestedNode(.bootstrapping(initialNames: ["a", "b"], mayJoin: false))
         #expect(waiting.take(.stopping).contains(.stopAnnounced))
         var member = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own, member(2, "b")])])
         #expect(!member.take(.stopping).contains(.stopAnnounced), "it tells its leader first")
@@ -216,11 +216,11 @@ import WireFormat
             return
         }
         let reply = OperatorReply(sequence: request.sequence, refusal: nil, index: LogIndex(8))
-        #expect(node.take(.network(.frame(.operatorReply(reply), on: leader))) == [.answerCommand(ticket: 1, .done(LogIndex(8)))])
+        #expect(node.take(.network(.frame(.operatorReply(reply), on: leader))) == [.respondToCommand(ticket: 1, .done(LogIndex(8)))])
         node.take(remove(2))
         node.take(.network(.closed(leader)))
         let answers = node.pass(.milliseconds(600))
-        #expect(answers.contains(.answerCommand(ticket: 2, .unknown(OperatorWords.leaderLost))))
+        #expect(answers.contains(.respondToCommand(ticket: 2, .unknown(OperatorWords.leaderLost))))
         #expect(answers.frames(to: NodeID(2)).isEmpty || !answers.frames(to: NodeID(2)).contains { $0.isCommand }, "it is not repeated")
     }
 }

@@ -87,7 +87,7 @@ import WireFormat
         later.awaitedLevel = FeatureLevel.own + 1
         let effects = tested.take(.command(.changeTargetSet(.apply(later, at: "a")), ticket: 1, within: .seconds(60)))
         let reason = "the program of member b is too old for this change. Install this version there first"
-        #expect(effects == [.answerCommand(ticket: 1, .refused(reason))])
+        #expect(effects == [.respondToCommand(ticket: 1, .refused(reason))])
     }
 
     /// The view has the list's checksum, and no SHA-256.
@@ -120,7 +120,7 @@ import WireFormat
         var list = OwnList(of: try loneNode().node.own, isProtected: false)
         func refusals(_ reasons: String...) -> [Duration] {
             reasons.map { reason in
-                _ = list.answered(.refused(reason), hasUploadTurn: false)
+                _ = list.responded(.refused(reason), hasUploadTurn: false)
                 return list.pause
             }
         }
@@ -128,7 +128,7 @@ import WireFormat
         #expect(refusals("b", "b").map { $0 / .seconds(1) } == [5, 10])
         list.received(one, formerReadings: [])
         #expect(list.pause == .seconds(5))
-        let step = list.answered(.refused("b"), hasUploadTurn: false)
+        let step = list.responded(.refused("b"), hasUploadTurn: false)
         let error = "this node's target list does not take effect: b"
         #expect(step == .wait(.seconds(5), error: error), "the log tells the refusal of another content, too")
     }

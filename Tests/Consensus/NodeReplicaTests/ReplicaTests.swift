@@ -93,7 +93,7 @@ import Testing
         for member in cluster.members.map(\.id) where member != leader {
             cluster.cut += [(leader, member), (member, leader)]
         }
-        cluster.askForProof(of: leader, ticket: 7)
+        cluster.startLeadershipCheck(of: leader, ticket: 7)
         _ = cluster.run(for: .milliseconds(900))
         #expect(cluster.nodes[leader]?.answers[7] == nil)
         _ = cluster.run(for: .seconds(2))
@@ -105,9 +105,9 @@ import Testing
         var cluster = try settled()
         let leader = try #require(cluster.leader)
         let index = try #require(cluster.nodes[leader]?.snapshot.appliedIndex)
-        cluster.askForProof(of: leader, ticket: 1)
+        cluster.startLeadershipCheck(of: leader, ticket: 1)
         #expect(cluster.run(for: .milliseconds(50)) { $0.nodes[leader]?.answers[1] != nil })
-        guard case .proven(let snapshot) = cluster.nodes[leader]?.answers[1] else { return #expect(Bool(false), "not proven") }
+        guard case .confirmed(let snapshot) = cluster.nodes[leader]?.answers[1] else { return #expect(Bool(false), "not proven") }
         #expect(snapshot.appliedIndex >= index)
         #expect(snapshot.view.rows.count == 3)
     }
@@ -116,7 +116,7 @@ import Testing
         var cluster = try settled()
         let leader = try #require(cluster.leader)
         let follower = try #require(cluster.members.map(\.id).first { $0 != leader })
-        cluster.askForProof(of: follower, ticket: 1)
+        cluster.startLeadershipCheck(of: follower, ticket: 1)
         #expect(cluster.nodes[follower]?.answers[1] == .failed(.notLeader))
     }
 
@@ -126,12 +126,12 @@ import Testing
         cluster.tell(leader, .stopping)
         #expect(cluster.run(for: .milliseconds(50)) { $0.leader == leader && $0.campaigner != nil })
         let successor = try #require(cluster.campaigner)
-        cluster.askForProof(of: leader, ticket: 1)
-        cluster.askForProof(of: successor, ticket: 2)
+        cluster.startLeadershipCheck(of: leader, ticket: 1)
+        cluster.startLeadershipCheck(of: successor, ticket: 2)
         #expect(cluster.nodes[successor]?.answers[2] == nil)
         #expect(cluster.run(for: .milliseconds(50)) { $0.nodes[successor]?.answers[2] != nil })
         #expect(cluster.nodes[leader]?.answers[1] == .failed(.leadershipLost))
-        guard case .proven(let snapshot) = cluster.nodes[successor]?.answers[2] else { return #expect(Bool(false), "not proven") }
+        guard case .confirmed(let snapshot) = cluster.nodes[successor]?.answers[2] else { return #expect(Bool(false), "not proven") }
         #expect(snapshot.status.id == successor && snapshot.appliedTerm == snapshot.status.term)
     }
 
@@ -142,7 +142,7 @@ import Testing
         #expect(cluster.run(for: .milliseconds(50)) { $0.campaigner != nil })
         let candidate = try #require(cluster.campaigner)
         let third = try #require(cluster.members.map(\.id).first { $0 != leader && $0 != candidate })
-        cluster.askForProof(of: candidate, ticket: 3)
+        cluster.startLeadershipCheck(of: candidate, ticket: 3)
         for member in [leader, third] { cluster.cut += [(candidate, member)] }
         #expect(cluster.run(for: .seconds(5)) { $0.nodes[candidate]?.answers[3] != nil })
         #expect(cluster.nodes[candidate]?.answers[3] == .failed(.notLeader))
@@ -175,7 +175,7 @@ import Testing
         for member in cluster.members.map(\.id) where member != leader { cluster.hangDisk(member) }
         _ = cluster.run(for: .seconds(5))
         #expect(cluster.leader == leader, "heartbeats need no disk")
-        cluster.askForProof(of: leader, ticket: 2)
+        cluster.startLeadershipCheck(of: leader, ticket: 2)
         _ = cluster.run(for: .milliseconds(100))
         #expect(cluster.nodes[leader]?.answers[2] == .failed(.stale))
     }
@@ -211,8 +211,8 @@ import Testing
         var cluster = try settled()
         let leader = try #require(cluster.leader)
         let follower = try #require(cluster.members.map(\.id).first { $0 != leader })
-        #expect(cluster.nodes[leader]?.replica.proofFailureAtExpiry == .timeout, "its round is there, a majority does not answer")
-        #expect(cluster.nodes[follower]?.replica.proofFailureAtExpiry == .timeout)
+        #expect(cluster.nodes[leader]?.replica.leadershipCheckFailureAtExpiry == .timeout, "its round is there, a majority does not answer")
+        #expect(cluster.nodes[follower]?.replica.leadershipCheckFailureAtExpiry == .timeout)
         cluster.kill(leader)
         #expect(cluster.run(for: .seconds(1)) { $0.leader.map { $0 != leader } ?? false })
         let successor = try #require(cluster.leader)
@@ -220,7 +220,7 @@ import Testing
         for id in cluster.members.map(\.id) where id != successor { cluster.hangDisk(id) }
         _ = cluster.run(for: .milliseconds(500))
         #expect(cluster.leader == successor)
-        #expect(cluster.nodes[successor]?.replica.proofFailureAtExpiry == .noRound)
+        #expect(cluster.nodes[successor]?.replica.leadershipCheckFailureAtExpiry == .noRound)
     }
 }
 

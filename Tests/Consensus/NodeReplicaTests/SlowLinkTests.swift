@@ -74,8 +74,8 @@ import WireFormat
         let (view, index) = (ClusterHealthView(), LogIndex(8))
         exchange.mark(view, at: index)
         exchange.received(HistoryMessage(mark: HistoryMessage.Mark(index: index, coverage: 9)), from: leader, view, at: index, now: now)
-        let asks = [(0, 0), (400, 3_000), (500, 3_100)].map { answered, passed in
-            exchange.message(for: leader, answeredThrough: now + .milliseconds(answered), at: now + .milliseconds(passed))?.request != nil
+        let asks = [(0, 0), (400, 3_000), (500, 3_100)].map { responded, passed in
+            exchange.message(for: leader, respondedThrough: now + .milliseconds(responded), at: now + .milliseconds(passed))?.request != nil
         }
         #expect(asks == [true, false, true])
     }

@@ -59,7 +59,7 @@ import WireFormat
     @Test func aLeaderThatHandsOverAlreadyStopsAtOnce() throws {
         var leader = try Leader(isFollowed: true)
         let moving = leader.node.take(.command(.transferLeadership(StoppingTests.b.id), ticket: 1, within: .seconds(5)))
-        #expect(!moving.contains { if case .answerCommand = $0 { true } else { false } }, "it is under way")
+        #expect(!moving.contains { if case .respondToCommand = $0 { true } else { false } }, "it is under way")
         let effects = leader.node.take(.stopping)
         #expect(effects.contains(.stopAnnounced))
         #expect(warnings(effects) == [])

@@ -37,7 +37,7 @@ struct VirtualCluster {
         var stored = Stored()
         /// Inputs that arrived while frozen.
         var backlog: [ReplicaInput] = []
-        var answers: [UInt64: ProofOutcome] = [:]
+        var answers: [UInt64: LeadershipCheckOutcome] = [:]
         /// How requests to change the cluster ended, by ticket.
         var outcomes: [UInt64: RequestOutcome] = [:]
         /// Whom it holds connections with; nil before it knows any member, when anybody is reached.
@@ -69,8 +69,8 @@ struct VirtualCluster {
         }
         for member in members { try boot(member.id, number: 1) }
         for member in members { connectAll(member.id) }
-        let founding = Membership(clusterID: ClusterID(high: 1, low: 2), members: members)
-        perform(.bootstrap(founding), on: NodeID(1))
+        let bootstrapping = Membership(clusterID: ClusterID(high: 1, low: 2), members: members)
+        perform(.bootstrap(bootstrapping), on: NodeID(1))
     }
 
     private func configuration() throws -> ReplicaConfiguration {
@@ -162,7 +162,7 @@ struct VirtualCluster {
     /// A node that campaigns in a term of its own.
     var campaigner: NodeID? { nodes.first { $0.value.isRunning && $0.value.replica.isCampaigning }?.id }
 
-    mutating func askForProof(of id: NodeID, ticket: UInt64) { perform(.proofRequested(ticket: ticket), on: id) }
+    mutating func startLeadershipCheck(of id: NodeID, ticket: UInt64) { perform(.leadershipCheckRequested(ticket: ticket), on: id) }
 
     mutating func tell(_ id: NodeID, _ input: ReplicaInput) { perform(input, on: id) }
 
@@ -255,7 +255,7 @@ struct VirtualCluster {
                 guard !cut.contains(where: { $0 == (id, peer) }), nodes[id]?.connected?.contains(peer) ?? true else { continue }
                 deliver(.received(message, health: health, from: id), to: peer, after: VirtualCluster.messageDelay)
             case .setDeadline(let deadline): nodes[id]?.deadline = deadline
-            case .answerProof(let ticket, let outcome): nodes[id]?.answers[ticket] = outcome
+            case .respondToLeadershipCheck(let ticket, let outcome): nodes[id]?.answers[ticket] = outcome
             case .publish(let snapshot): nodes[id]?.snapshot = snapshot
             case .probe(let peer):
                 let isGone = nodes[peer]?.isRunning == false
@@ -264,7 +264,7 @@ struct VirtualCluster {
             case .diverged(let reason): divergences.append(reason)
             case .encodeSnapshot(let request): deliver(.snapshotEncoded(request.encoded()), to: id, after: VirtualCluster.syncDelay)
             case .run(let job): deliver(.finished(job.run()), to: id, after: jobDelay)
-            case .answerRequest(let ticket, let outcome): nodes[id]?.outcomes[ticket] = outcome
+            case .respondToRequest(let ticket, let outcome): nodes[id]?.outcomes[ticket] = outcome
             case .removed: nodes[id]?.isRemoved = true
             case .connect(let members): nodes[id]?.connected = members.map(\.id)
             case .log, .unwatched, .targetSetEvent, .stopAnnounced, .transferRefused, .divergenceSuspected: break

@@ -9,7 +9,7 @@ import Testing
             "a heartbeat": { $0.receive(.heartbeat(Heartbeat(commit: .zero, round: 1)), term: 3, from: 2) },
             "its own message": { $0.receive(.timeoutNow, term: 2, from: 1) },
             "a proposal": { _ = try? $0.propose() },
-            "a leadership check": { _ = try? $0.node.requestProof(now: .start) },
+            "a leadership check": { _ = try? $0.node.requestLeadershipCheck(now: .start) },
             "a transfer": { try? $0.node.transferLeadership(to: nil, now: .start) },
             "a slow leader": { $0.node.abandonLeader(now: .start) },
         ]

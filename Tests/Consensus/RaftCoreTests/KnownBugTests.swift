@@ -76,7 +76,7 @@ import Testing
         let began = bench.now
         while bench.node.isLeader, bench.now < began + electionTimeout * 2 {
             _ = try bench.propose()
-            _ = try bench.requestProof()
+            _ = try bench.requestLeadershipCheck()
             bench.acknowledge([2])
             bench.answerHeartbeat([2])
             bench.pass(heartbeatInterval / 2)
@@ -85,7 +85,7 @@ import Testing
         #expect(bench.facts.contains(.steppedDown(term: term(2), reason: .lostQuorum)))
         bench.sent = []
         #expect(throws: ProposalRefusal.notLeader) { try bench.propose() }
-        #expect(throws: ProofRefusal.notLeader) { try bench.requestProof() }
+        #expect(throws: LeadershipCheckRefusal.notLeader) { try bench.requestLeadershipCheck() }
         bench.peerConnected(2)
         #expect(bench.sent == [], "it holds nobody back with anything")
     }

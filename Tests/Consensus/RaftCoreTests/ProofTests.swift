@@ -16,25 +16,25 @@ import Testing
         var bench = leader(voters: 5)
         bench.acknowledge([2, 3])
         bench.sent = []
-        let id = try bench.requestProof()
+        let id = try bench.requestLeadershipCheck()
         #expect(bench.sent.bodies.compactMap(\.heartbeat?.round) == [2, 2, 2, 2])
         bench.receive(reply(2), term: 2, from: 2)
-        #expect(bench.proofs == [])
+        #expect(bench.leadershipChecks == [])
         bench.receive(reply(2), term: 2, from: 2)
-        #expect(bench.proofs == [], "one voter answers twice")
+        #expect(bench.leadershipChecks == [], "one voter answers twice")
         bench.receive(reply(2), term: 2, from: 3)
-        #expect(bench.proofs == [ProofAnswer(id: id, result: .proven(readIndex: index(2), term: term(2)))])
+        #expect(bench.leadershipChecks == [LeadershipCheckResult(id: id, result: .confirmed(readIndex: index(2), term: term(2)))])
     }
 
     @Test func answersToRoundsSentBeforeTheRequestProveNothing() throws {
         var bench = leader()
         bench.pass(heartbeatInterval)
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         bench.receive(reply(1), term: 2, from: 2)
         bench.receive(reply(2), term: 2, from: 3)
-        #expect(bench.proofs == [])
+        #expect(bench.leadershipChecks == [])
         bench.receive(reply(3), term: 2, from: 3)
-        #expect(bench.proofs.count == 1)
+        #expect(bench.leadershipChecks.count == 1)
     }
 
     /// A round of term 1, answered by a follower of term 2 before this node came to lead term 2, says nothing of a round of term 2 with
@@ -45,90 +45,92 @@ import Testing
         let answer = try #require(follower.takeSent().first)
         var bench = leader()
         bench.acknowledge([2, 3])
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         #expect(bench.node.role.leading?.round == 2 && answer.message.term == bench.node.term)
         bench.receive(answer.message.body, term: 2, from: 2)
-        #expect(bench.proofs == [] && bench.facts.isEmpty)
+        #expect(bench.leadershipChecks == [] && bench.facts.isEmpty)
         bench.receive(reply(2), term: 2, from: 2)
-        #expect(bench.proofs.count == 1)
+        #expect(bench.leadershipChecks.count == 1)
     }
 
     @Test func aLaterRoundProvesEarlierRequestsTogether() throws {
         var bench = leader()
-        _ = try bench.requestProof()
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
+        _ = try bench.requestLeadershipCheck()
         bench.pass(heartbeatInterval)
         bench.answerHeartbeat([3])
-        #expect(bench.proofs.map(\.id) == [ProofID(1), ProofID(2)])
+        #expect(bench.leadershipChecks.map(\.id) == [LeadershipCheckID(1), LeadershipCheckID(2)])
     }
 
     @Test func requestsBetweenTwoLooksShareOneRound() throws {
         var bench = leader()
         let before = bench.node.role.leading?.round ?? 0
-        for _ in 0..<10 { _ = try bench.node.requestProof(now: bench.now) }
-        _ = try bench.requestProof()
+        for _ in 0..<10 { _ = try bench.node.requestLeadershipCheck(now: bench.now) }
+        _ = try bench.requestLeadershipCheck()
         #expect(bench.node.role.leading?.round == before + 1)
     }
 
     @Test func learnersStrangersAndOtherTermsProveNothing() throws {
         var bench = leader(voters: 3, learners: 2)
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         for peer in [4, 5, 9] as [UInt64] { bench.receive(reply(2), term: 2, from: peer) }
         bench.receive(reply(2), term: 1, from: 2)
-        #expect(bench.proofs == [])
+        #expect(bench.leadershipChecks == [])
         #expect(bench.node.isLeader)
     }
 
     @Test func anAnswerOfAHigherTermEndsLeadershipAndSaysSo() throws {
         var bench = leader()
-        let ids = [try bench.requestProof(), try bench.requestProof()]
+        let ids = [try bench.requestLeadershipCheck(), try bench.requestLeadershipCheck()]
         bench.receive(reply(2), term: 3, from: 2)
-        #expect(bench.proofs == ids.map { ProofAnswer(id: $0, result: .leadershipLost) })
-        #expect(throws: ProofRefusal.notLeader) { try bench.requestProof() }
+        #expect(bench.leadershipChecks == ids.map { LeadershipCheckResult(id: $0, result: .leadershipLost) })
+        #expect(throws: LeadershipCheckRefusal.notLeader) { try bench.requestLeadershipCheck() }
     }
 
     @Test func theReadIndexIsAtLeastTheTermsFirstEntry() throws {
         var bench = Bench(term: 3, terms: [2, 3, 3])
         bench.lead(with: [2])
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         bench.answerHeartbeat([2])
-        #expect(bench.proofs.map(\.result) == [.proven(readIndex: index(5), term: term(4))], "nothing before tells what is committed")
+        #expect(
+            bench.leadershipChecks.map(\.result) == [.confirmed(readIndex: index(5), term: term(4))],
+            "nothing before tells what is committed")
         #expect(bench.node.commitIndex == .zero)
         bench.acknowledge([2])
         _ = try bench.propose()
         bench.confirm()
         bench.acknowledge([2])
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         bench.answerHeartbeat([2])
-        #expect(bench.proofs.last?.result == .proven(readIndex: index(6), term: term(4)))
+        #expect(bench.leadershipChecks.last?.result == .confirmed(readIndex: index(6), term: term(4)))
     }
 
     @Test func theReadIndexIsThatOfTheRequestNotOfTheAnswer() throws {
         var bench = leader()
         bench.acknowledge([2])
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         _ = try bench.propose()
         bench.confirm()
         bench.acknowledge([2])
         bench.answerHeartbeat([2])
-        #expect(bench.proofs.map(\.result) == [.proven(readIndex: index(2), term: term(2))])
+        #expect(bench.leadershipChecks.map(\.result) == [.confirmed(readIndex: index(2), term: term(2))])
     }
 
     @Test func oneVoterAloneIsItsOwnProof() throws {
         var bench = leader(voters: 1)
-        _ = try bench.requestProof()
-        #expect(bench.proofs.count == 1)
+        _ = try bench.requestLeadershipCheck()
+        #expect(bench.leadershipChecks.count == 1)
     }
 
     @Test func requestsAreBoundedAndRefusedByWhoDoesNotLead() throws {
         var follower = Bench()
-        #expect(throws: ProofRefusal.notLeader) { try follower.requestProof() }
+        #expect(throws: LeadershipCheckRefusal.notLeader) { try follower.requestLeadershipCheck() }
         var bench = leader()
-        for _ in 0..<RaftNode.maximumProofs { _ = try bench.requestProof() }
-        #expect(throws: ProofRefusal.tooManyWaiting) { try bench.requestProof() }
+        for _ in 0..<RaftNode.maximumLeadershipChecks { _ = try bench.requestLeadershipCheck() }
+        #expect(throws: LeadershipCheckRefusal.tooManyWaiting) { try bench.requestLeadershipCheck() }
         bench.answerHeartbeat([2])
-        #expect(bench.proofs.count == RaftNode.maximumProofs)
-        _ = try bench.requestProof()
+        #expect(bench.leadershipChecks.count == RaftNode.maximumLeadershipChecks)
+        _ = try bench.requestLeadershipCheck()
     }
 
     /// The old leader is cut off and does not know; another one leads and has committed more.
@@ -138,10 +140,10 @@ import Testing
         cluster.isolate(1)
         cluster.run(for: electionTimeout * 0.95)
         #expect(cluster.hosts[0].node?.isLeader == true)
-        let isTaken = cluster.requestProof(1)
+        let isTaken = cluster.requestLeadershipCheck(1)
         #expect(isTaken)
         cluster.run(for: electionTimeout * 5) { $0.leader.map { leader in leader != 1 } ?? false }
-        #expect(cluster.hosts[0].proofs.map(\.result) == [.leadershipLost])
+        #expect(cluster.hosts[0].leadershipChecks.map(\.result) == [.leadershipLost])
         #expect(cluster.checker.violations == [])
     }
 }

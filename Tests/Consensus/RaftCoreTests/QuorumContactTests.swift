@@ -12,13 +12,13 @@ import Testing
 
     @Test func aNewLeaderThatIsNeverAnsweredStandsDownAndFallsSilentWithinOneElectionTimeout() throws {
         var bench = leader()
-        let proof = try bench.requestProof()
+        let leadershipCheck = try bench.requestLeadershipCheck()
         bench.pass(electionTimeout - .milliseconds(1))
         #expect(bench.node.isLeader)
         bench.pass(.milliseconds(1))
         #expect(bench.node.status.role == .follower)
         #expect(bench.facts.contains(.steppedDown(term: term(2), reason: .lostQuorum)))
-        #expect(bench.proofs == [ProofAnswer(id: proof, result: .leadershipLost)])
+        #expect(bench.leadershipChecks == [LeadershipCheckResult(id: leadershipCheck, result: .leadershipLost)])
         #expect(bench.node.currentLeader == nil)
         bench.sent = []
         bench.pass(electionTimeout - .milliseconds(1))

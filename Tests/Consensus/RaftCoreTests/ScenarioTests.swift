@@ -25,10 +25,10 @@ import Testing
         #expect(text.heading.contains { !$0.isEmpty }, "\(name) does not say what it shows")
         var world = ScenarioWorld()
         do {
-            let transcripts = try text.play(isRecording: Self.isRecording) { command throws(ScenarioWords.Mistake) in
+            let transcripts = try text.play(isRecording: Self.isRecording) { command throws(ScenarioWords.ParseError) in
                 let transcript = try world.perform(command)
                 let violations = world.cluster.checker.violations
-                guard violations.isEmpty else { throw ScenarioWords.Mistake(violations.joined(separator: "\n")) }
+                guard violations.isEmpty else { throw ScenarioWords.ParseError(violations.joined(separator: "\n")) }
                 return transcript
             }
             if Self.isRecording { write(text.recorded(transcripts), to: url) }
@@ -79,7 +79,7 @@ import Testing
     func whatMakesNoSenseIsRefused(command: String) throws {
         var world = ScenarioWorld()
         _ = try world.perform("nodes 3")
-        #expect(throws: ScenarioWords.Mistake.self) { try world.perform(command) }
+        #expect(throws: ScenarioWords.ParseError.self) { try world.perform(command) }
     }
 
     @Test func aBrokenInvariantIsInTheTranscript() throws {

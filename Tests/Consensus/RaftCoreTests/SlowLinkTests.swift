@@ -87,13 +87,13 @@ import Testing
     @Test(arguments: [false, true]) func aTransferKeepsTheLeaderButProvesNothingAndIsNotRepeated(isUpload: Bool) throws {
         var bench = leader()
         _ = try bench.propose()
-        _ = try bench.requestProof()
+        _ = try bench.requestLeadershipCheck()
         bench.sent = []
         for _ in 0..<10 {
             if isUpload { bench.receiving(from: 2) } else { bench.receive(.heartbeatReply(HeartbeatReply(round: 0)), term: 2, from: 2) }
             bench.pass(electionTimeout * 2)
         }
-        #expect(bench.node.isLeader && bench.proofs.isEmpty)
+        #expect(bench.node.isLeader && bench.leadershipChecks.isEmpty)
         #expect(bench.sent.to(2).compactMap(\.body.append).isEmpty)
         bench.pass(electionTimeout)
         #expect(!bench.node.isLeader, "the transfer has stopped")

@@ -82,14 +82,14 @@ import WireFormat
         var outages = OutageRound(holds: PageHolds())
         outages.restsOnProbes = restsOnProbes
         outages.appliesOwnHolds = !restsOnProbes
-        outages.answered = [TargetID(1), TargetID(4)]
+        outages.responded = [TargetID(1), TargetID(4)]
         outages.independent = [TargetID(2)]
         var round = Examples.round
         round.outages = outages
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         var report = Examples.targetReport
         report.exceptions[0].hasNeverResponded = true
-        report.answers = [WantedProbe(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
+        report.responses = [WantedProbe(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
         let frame = Frame.raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1))), HealthAttachment(targets: report))
         #expect(try FrameCoding.decode(FrameCoding.encode(frame)) == frame)
     }

@@ -90,7 +90,7 @@ extension DeliverySimulation {
         return nodes.indices.map {
             var report = TargetReport(
                 observer: NodeID(UInt64($0 + 1)), isFit: true, knownThrough: recorder.targetSet.lastID, exceptions: lost)
-            report.answers = answers
+            report.responses = answers
             return report
         }
     }

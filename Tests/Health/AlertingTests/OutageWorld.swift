@@ -44,7 +44,9 @@ struct OutageWorld {
         commit { $0.targetSet = TargetSetRound(fit: 1, verdicts: verdicts) }
     }
 
-    mutating func see(_ name: String, _ sight: OutageRound.Sight) { commit { [id = id(name)] in $0.outages?.notes = [.init(id, sight)] } }
+    mutating func see(_ name: String, _ observation: OutageRound.Observation) {
+        commit { [id = id(name)] in $0.outages?.notes = [.init(id, observation)] }
+    }
 
     mutating func maintain(_ name: String, until second: UInt64) {
         var change = TargetSetChange()
@@ -68,7 +70,7 @@ struct OutageWorld {
         round.outages?.appliesOwnHolds = appliesOwnHolds
         if answers {
             let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
-            round.outages?.answered = asking.map { view.targetSet.rows[$0.position].id }
+            round.outages?.responded = asking.map { view.targetSet.rows[$0.position].id }
         }
         fill(&round)
         _ = view.apply(round)

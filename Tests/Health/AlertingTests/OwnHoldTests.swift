@@ -27,7 +27,7 @@ struct OwnHoldTests {
                 world.wait(until: second)
                 if story == .parentReturns, second == 420 { world.decide(nil, ["gateway"]) }
                 let outage: Outage.Details? = world.outage("app")
-                let rechecks: [TargetID] = ProbeWishes(of: world.view, holds: holds).rechecks
+                let rechecks: [TargetID] = ExtraProbes(of: world.view, holds: holds).rechecks
                 return "\(outage?.wait?.rawValue ?? "due") \(outage?.hasWaitedLong == true) \(rechecks)"
             }
             #expect(!world.pages.isEmpty)

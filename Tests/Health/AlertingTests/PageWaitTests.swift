@@ -203,9 +203,9 @@ struct PageWaitTests {
         world.decide(.silent, ["host"])
         let last = try #require(world.view.targetSet.rows.last).id
         var report = TargetReport(observer: NodeID(1), isFit: true, knownThrough: last)
-        report.answers = [WantedProbe(target: world.id("gateway"), askedAt: ClusterTime(milliseconds: askedAt * 1_000))]
+        report.responses = [WantedProbe(target: world.id("gateway"), askedAt: ClusterTime(milliseconds: askedAt * 1_000))]
         let round = OutageRound(after: world.view, holds: PageHolds(), reports: [report], at: ClusterTime(milliseconds: 11_000))
-        #expect(round.answered == (isAnswered ? [world.id("host")] : []))
+        #expect(round.responded == (isAnswered ? [world.id("host")] : []))
     }
 
     @Test mutating func eachWaitForProbesHasABound() {

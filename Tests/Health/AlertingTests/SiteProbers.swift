@@ -19,7 +19,7 @@ struct SiteProbers {
     /// Follows the view, sends the probes that are due, and reports to the planner.
     mutating func probe(_ site: Site, as view: ClusterHealthView, holds: PageHolds, at now: MonotonicInstant, wall: WallTime) {
         follow(view, at: now, wall: wall)
-        let requests = ProbeWishes(of: view, holds: holds)
+        let requests = ExtraProbes(of: view, holds: holds)
         for turn in probers.indices { probers[turn].ask(requests, at: now) }
         for probe in unanswered where probe.at <= now { probers[probe.prober].ended(probe.target, .silent, at: now) }
         unanswered.removeAll { $0.at <= now }

@@ -95,7 +95,7 @@ struct DependencyProbeTests {
             isLimited = second >= 100
             let now = world.now
             let request = WantedProbe(target: TargetID(1), askedAt: ClusterTime(milliseconds: second * 1_000))
-            world.prober.ask(ProbeWishes(awaited: [request]), at: now)
+            world.prober.ask(ExtraProbes(awaited: [request]), at: now)
             world.run(seconds: 1)
             #expect(world.stage(1) != .lost)
         }

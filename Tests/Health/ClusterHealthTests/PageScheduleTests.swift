@@ -78,7 +78,7 @@ import Testing
             case 8: round.outages?.notes = [.init(row.id, .responds(recoveryTenths: 10))]
             case 9..<16:
                 let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes).map { rows[$0.position].id }
-                round.outages?.answered = asking
+                round.outages?.responded = asking
                 if roll(4) == 0 { round.outages?.independent = Array(asking.prefix(1)) }
             case 16 where view.targetSet.isBlind || roll(4) == 0: round.targetSet = TargetSetRound(isBlind: !view.targetSet.isBlind)
             case 17, 18, 19:

@@ -22,7 +22,7 @@ struct ProbedWorld {
     /// The results of the targets that have an entry here are counted.
     var counters: [TargetID: ResultCounter] = [:]
     /// Whether the probe that ends at an instant has tested another address.
-    var isVisit: (MonotonicInstant) -> Bool = { _ in false }
+    var isTrial: (MonotonicInstant) -> Bool = { _ in false }
 
     static let observer = Fixture.a
 
@@ -68,7 +68,7 @@ struct ProbedWorld {
         while let first = underWay.first, first.ends <= now {
             underWay.removeFirst()
             prober.ended(first.target, first.problem, at: now)
-            count(isVisit(now) ? .visit : first.problem == nil ? .success : .failure, of: first.target)
+            count(isTrial(now) ? .trial : first.problem == nil ? .success : .failure, of: first.target)
         }
         for target in prober.takeDue(at: now, wall: wall) {
             begun.append((target, now))

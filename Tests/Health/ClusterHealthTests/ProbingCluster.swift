@@ -76,7 +76,7 @@ struct ProbingCluster {
             leader.apply(nil)
             for number in probers.indices {
                 let now = probers[number].now
-                probers[number].prober.ask(ProbeWishes(of: leader.view, holds: PageHolds()), at: now)
+                probers[number].prober.ask(ExtraProbes(of: leader.view, holds: PageHolds()), at: now)
             }
         }
     }

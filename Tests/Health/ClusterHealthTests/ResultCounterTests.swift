@@ -120,10 +120,10 @@ struct ResultCounterTests {
         var world = Timing(interval: 5).world(count: 1)
         world.run(seconds: 51)
         let before = world.counted.successes
-        world.isVisit = { _ in true }
+        world.isTrial = { _ in true }
         world.run(seconds: 5)
         #expect(world.counted == (before, 0))
-        world.isVisit = { _ in false }
+        world.isTrial = { _ in false }
         world.run(seconds: 5)
         #expect(world.counted == (before + 2, 0))
     }

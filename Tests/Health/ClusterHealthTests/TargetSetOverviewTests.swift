@@ -103,9 +103,9 @@ import Testing
         var cluster = cluster(down: ["t5"])
         let maintenance = Membership.Maintenance(endMilliseconds: 1 << 40, reason: "switch")
         try cluster.change(.maintain((1...9).map { "t\($0)" }, maintenance))
-        #expect(try overview(cluster).putAside.isEmpty)
+        #expect(try overview(cluster).inMaintenance.isEmpty)
         try cluster.change(.maintain(["t10"], maintenance))
-        #expect(try overview(cluster).putAside.map(\.label) == [Target.Label(name: "rack", value: "r0")])
+        #expect(try overview(cluster).inMaintenance.map(\.label) == [Target.Label(name: "rack", value: "r0")])
         #expect(try overview(cluster).explanation.isEmpty)
     }
 

@@ -165,7 +165,7 @@ import Testing
 
     @Test func `visits make a target neither slow nor unreliable`() {
         var (quality, facts, now) = (TargetQuality(), ProbeFacts(duration: .seconds(9)), MonotonicInstant(nanoseconds: 0))
-        (facts.isVisit, facts.needsFallback) = (true, true)
+        (facts.isTrial, facts.needsFallback) = (true, true)
         for turn in 0..<60 {
             now = now + .seconds(60)
             quality.record(facts, isSuccess: turn % 2 == 0, isRegular: true, isExcused: false, isLost: false, at: now)

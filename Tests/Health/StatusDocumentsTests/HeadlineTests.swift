@@ -23,7 +23,7 @@ import Testing
             }
             view = ViewDocument(
                 cluster: status.cluster, leader: leader, term: 1, index: 1_000, roundAt: nil, members: members, links: [])
-            view.isProven = false
+            view.isConfirmed = false
             view.ageSeconds = 0.5
             view.isStale = false
         }

@@ -23,7 +23,7 @@ import Testing
             ("2026-11", "2026-11-01", nil, "either"),
         ] as [(String?, String?, String?, String)])
     func `an error names the flag`(month: String?, from: String?, to: String?, text: String) {
-        let error = #expect(throws: ReportDays.Mistake.self) { try ReportDays(month: month, from: from, to: to, prefix: "--") }
+        let error = #expect(throws: ReportDays.RequestError.self) { try ReportDays(month: month, from: from, to: to, prefix: "--") }
         #expect(error?.text.contains(text) == true)
     }
 

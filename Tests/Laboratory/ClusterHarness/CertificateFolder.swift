@@ -8,12 +8,12 @@ public final class CertificateFolder: Sendable {
     public struct Files: Sendable {
         public let certificate: String
         public let key: String
-        public let authority: String
+        public let ca: String
 
         /// The flags that name them.
         public var flags: [String] {
             [
-                "--cluster.tls-certificate=\(certificate)", "--cluster.tls-key=\(key)", "--cluster.tls-authority=\(authority)",
+                "--cluster.tls-certificate=\(certificate)", "--cluster.tls-key=\(key)", "--cluster.tls-authority=\(ca)",
             ]
         }
     }
@@ -50,27 +50,27 @@ public final class CertificateFolder: Sendable {
 
     /// A certificate with one subject alternative URI, for `days`, and the files a member with it is given.
     /// - Parameters:
-    ///   - authority: who signs it.
+    ///   - ca: who signs it.
     ///   - names: further alternative names, such as `IP:127.0.0.1`.
     ///   - trusted: the authority the member trusts; the same one when nil.
     /// - Throws: `HarnessError` with what the command said.
     public func issue(
-        _ file: String, uri: String, names: [String] = [], by authority: String, trusting trusted: String? = nil,
+        _ file: String, uri: String, names: [String] = [], by ca: String, trusting trusted: String? = nil,
         days: Int = 10
     ) throws -> Files {
         let all = (["URI:\(uri)"] + names).joined(separator: ",")
-        try sign(file, "subjectAltName=\(all)\nextendedKeyUsage=serverAuth,clientAuth", by: authority, days: days)
-        return Files(certificate: path("\(file).pem"), key: path("\(file).key"), authority: path("\(trusted ?? authority).pem"))
+        try sign(file, "subjectAltName=\(all)\nextendedKeyUsage=serverAuth,clientAuth", by: ca, days: days)
+        return Files(certificate: path("\(file).pem"), key: path("\(file).key"), ca: path("\(trusted ?? ca).pem"))
     }
 
-    private func sign(_ file: String, _ content: String, by authority: String, days: Int) throws {
+    private func sign(_ file: String, _ content: String, by ca: String, days: Int) throws {
         let extensions = path("\(file).ext")
         try Data((content + "\n").utf8).write(to: URL(filePath: extensions))
         try openssl(
             ["req"] + CertificateFolder.newKey
                 + ["-subj", "/CN=\(file)", "-keyout", path("\(file).key"), "-out", path("\(file).csr")])
         try openssl([
-            "x509", "-req", "-in", path("\(file).csr"), "-CA", path("\(authority).pem"), "-CAkey", path("\(authority).key"),
+            "x509", "-req", "-in", path("\(file).csr"), "-CA", path("\(ca).pem"), "-CAkey", path("\(ca).key"),
             "-CAcreateserial", "-days", "\(days)", "-extfile", extensions, "-out", path("\(file).pem"),
         ])
     }

@@ -10,7 +10,7 @@ public final class HarnessCluster: Sendable {
     /// The temporary folder: a folder and a log for each node.
     public let folder: String
 
-    private let founders: Int
+    private let bootstrapMembers: Int
     private let watchdog: Watchdog
     private let disks = Mutex<[SmallDisk]>([])
     private let freezableDisks = Mutex<[FreezableDisk]>([])
@@ -45,7 +45,7 @@ public final class HarnessCluster: Sendable {
         self.folder = folder
         let watchdog = try Watchdog(folder: folder)
         self.watchdog = watchdog
-        founders = settings.count
+        bootstrapMembers = settings.count
         let ports = try FreePorts.take(2 * (settings.count + settings.spares))
         let names = "abcdefg".prefix(settings.count + settings.spares).map { String($0) }
         let addresses = names.indices.map { "\(network?.clusterHost(names[$0]) ?? "127.0.0.1"):\(ports[2 * $0 + 1])" }
@@ -69,9 +69,9 @@ public final class HarnessCluster: Sendable {
     /// - Throws: `HarnessError` with what the nodes said.
     @discardableResult
     public func startAll(within limit: Duration = .hangLimit) async throws -> ContinuousClock.Instant {
-        for node in nodes.prefix(founders) { try node.start() }
+        for node in nodes.prefix(bootstrapMembers) { try node.start() }
         let at = try await settled(within: limit)
-        guard nodes.prefix(founders).allSatisfy(\.isRunning) else { throw HarnessError("a node ended after its start; \(logs)") }
+        guard nodes.prefix(bootstrapMembers).allSatisfy(\.isRunning) else { throw HarnessError("a node ended after its start; \(logs)") }
         return at
     }
 

@@ -14,7 +14,7 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     // process runs on a copy of a member's store; a stranger has a valid certificate.
     case lookupHangs, lookupFails, lookupElsewhere, lateClose, clone, stranger
     // The operator asks for what makes no sense or would hurt, and puts members aside.
-    case careless, putAside
+    case careless, inMaintenance
     // Processes of a later version, whose messages say more than this one knows.
     case laterVersion
     // What stays broken outside a connected majority while liveness is measured.

@@ -14,7 +14,7 @@ struct Ledger {
     /// Committed entries that nobody has asked for yet.
     private var news: [LogEntry] = []
 
-    init(founding: Membership) { configurations = ConfigurationLedger(founding: founding) }
+    init(bootstrapping: Membership) { configurations = ConfigurationLedger(bootstrapping: bootstrapping) }
 
     /// What an undamaged disk would hold, as digests.
     struct TrueDisk {

@@ -60,7 +60,7 @@ import Testing
         #expect(loaded.nextSeed == 7 && loaded.runs == 2 && loaded.total == state.total)
         #expect(loaded.violations == ["violation: six"])
         options.events += 1
-        #expect(throws: Options.Mistake.self) { try BatchState.load(options) }
+        #expect(throws: Options.ParseError.self) { try BatchState.load(options) }
         try FileManager.default.removeItem(at: folder)
     }
 

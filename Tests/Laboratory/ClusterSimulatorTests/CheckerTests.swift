@@ -35,7 +35,7 @@ import Testing
 
     @Test func aLeaderWithoutACommittedEntryIsFound() throws {
         let committed = [Forged.entry(1, 1), Forged.entry(2, 3)]
-        var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        var ledger = Ledger(bootstrapping: Forged.membership([Forged.a, Forged.b, Forged.c]))
         for entry in committed { try ledger.commit(entry, in: entry.term) }
         func lead(_ term: UInt64, with log: [LogEntry]) throws -> String? {
             try objection { try LeaderCompleteness().becameLeader(Forged.a, term: Term(term), try ForgedReplica(log), ledger) }
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test func anotherCommittedEntryAtOneIndexIsFound() throws {
-        var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        var ledger = Ledger(bootstrapping: Forged.membership([Forged.a, Forged.b, Forged.c]))
         try ledger.commit(Forged.entry(1, 2), in: Term(2))
         func commit(_ entry: LogEntry) throws -> String? {
             let (after, replica) = (Forged.leading(3, last: 1, commit: 1), try ForgedReplica([entry]))
@@ -70,7 +70,7 @@ import Testing
     }
 
     @Test func anAcknowledgementOfAnEarlierTermThatCountsIsFound() throws {
-        let ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        let ledger = Ledger(bootstrapping: Forged.membership([Forged.a, Forged.b, Forged.c]))
         let (standing, replica) = (Forged.leading(3, last: 2), try ForgedReplica())
         let reply = Message(term: Term(2), body: .appendReply(.accepted(match: LogIndex(2))))
         let input = ReplicaInput.received(reply, health: nil, from: Forged.b)
@@ -88,7 +88,7 @@ import Testing
             return Membership(clusterID: voters.clusterID, members: voters.members + [member])
         }
         func replace(isAdmitted: Bool) throws -> String? {
-            var ledger = Ledger(founding: membership(learner: Forged.b))
+            var ledger = Ledger(bootstrapping: membership(learner: Forged.b))
             if isAdmitted { ledger.configurations.mayReplace(Forged.b, with: Forged.c) }
             return try objection {
                 for (index, learner) in [(LogIndex(1), Forged.b), (LogIndex(2), Forged.c)] {
@@ -164,9 +164,9 @@ import Testing
     }
 
     @Test func aNodeThatGoesByAnotherConfigurationIsFound() throws {
-        let founding = Forged.membership([Forged.a, Forged.b, Forged.c])
+        let bootstrapping = Forged.membership([Forged.a, Forged.b, Forged.c])
         func commit(by configuration: Membership) throws -> String? {
-            var ledger = Ledger(founding: founding)
+            var ledger = Ledger(bootstrapping: bootstrapping)
             for number in 0..<3 {
                 ledger.addDisk()
                 ledger.stored([StorageWrite(number: WriteNumber(1), entries: [Forged.entry(1, 1)])], at: number)
@@ -177,7 +177,7 @@ import Testing
                 try CommitDurability().advanced(Forged.a, from: .zero, to: after, replica, &ledger)
             }
         }
-        #expect(try commit(by: founding) == nil)
+        #expect(try commit(by: bootstrapping) == nil)
         #expect(try commit(by: Forged.membership([Forged.a, Forged.b])) == "governing-configuration")
     }
 
@@ -205,8 +205,8 @@ import Testing
         #expect(try check { ($0.isLeader, $0.uncommittedBytes) = (true, 1) } == "bounds")
         #expect(try check { $0.writesInFlight = RaftNode.maximumWritesInFlight } == nil)
         #expect(try check { $0.writesInFlight = RaftNode.maximumWritesInFlight * 2 } == "bounds")
-        #expect(try check { $0.proofsWaiting = RaftNode.maximumProofs } == nil)
-        #expect(try check { $0.proofsWaiting = RaftNode.maximumProofs + 1 } == "bounds")
+        #expect(try check { $0.leadershipChecksWaiting = RaftNode.maximumLeadershipChecks } == nil)
+        #expect(try check { $0.leadershipChecksWaiting = RaftNode.maximumLeadershipChecks + 1 } == "bounds")
         #expect(try check(effects: 1_000) == nil)
         #expect(try check(effects: 100_000) == "bounds")
     }

@@ -9,7 +9,7 @@ import Testing
     /// Leaders, followers, snapshots and proofs must have been among them: seeds are run until they were.
     @Test func everyProcessOfANodeReplaysToTheLetter() throws {
         var missing: Set = [
-            "write", "send", "setDeadline", "answerProof", "publish", "connect", "log", "transition", "encodeSnapshot", "run",
+            "write", "send", "setDeadline", "respondToLeadershipCheck", "publish", "connect", "log", "transition", "encodeSnapshot", "run",
         ]
         for seed in UInt64(1)...30 where seed <= 4 || !missing.isEmpty {
             let recordings = try RecordingTests.recordings(seed: seed, events: 3_000)

@@ -57,15 +57,15 @@ import WireFormat
         let level = Forged.leading(1, last: 1, commit: 1)
         func step(_ input: ReplicaInput, _ effects: [ReplicaEffect]) throws -> String? {
             try objection {
-                try checkers.answered(
+                try checkers.responded(
                     input, effects, by: Forged.a, to: level, node, local: MonotonicInstant(nanoseconds: 0), writing: nil)
             }
         }
         func refuse() throws -> String? {
-            try step(.changeMembership(.remove(Forged.b), ticket: 1), [.answerRequest(ticket: 1, .membershipRefused(.overloaded))])
+            try step(.changeMembership(.remove(Forged.b), ticket: 1), [.respondToRequest(ticket: 1, .membershipRefused(.overloaded))])
         }
         #expect(try refuse() == "refusal")
-        #expect(try step(.proofRequested(ticket: 2), [.write(StorageBatch(number: WriteNumber(1), writes: []))]) == nil)
+        #expect(try step(.leadershipCheckRequested(ticket: 2), [.write(StorageBatch(number: WriteNumber(1), writes: []))]) == nil)
         #expect(try refuse() == nil)
         #expect(try step(.written(WriteNumber(1), duration: .zero), []) == nil)
         #expect(try refuse() == "refusal")

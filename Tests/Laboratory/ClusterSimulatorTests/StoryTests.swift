@@ -23,7 +23,7 @@ import Testing
         #expect(text.heading.contains { !$0.isEmpty }, "\(name) does not say what it shows")
         var story = Story()
         do {
-            let transcripts = try text.play(isRecording: Self.isRecording) { command throws(ScenarioWords.Mistake) in
+            let transcripts = try text.play(isRecording: Self.isRecording) { command throws(ScenarioWords.ParseError) in
                 try story.perform(command)
             }
             if Self.isRecording { try Data(text.recorded(transcripts).utf8).write(to: url) }
@@ -42,13 +42,13 @@ import Testing
     func whatMakesNoSenseIsRefused(command: String) throws {
         var story = Story()
         _ = try story.perform("cluster 3")
-        #expect(throws: ScenarioWords.Mistake.self) { try story.perform(command) }
+        #expect(throws: ScenarioWords.ParseError.self) { try story.perform(command) }
     }
 
     @Test func nothingHappensWithoutACluster() {
         for command in ["run 1s", "look", "kill m0"] {
             var story = Story()
-            #expect(throws: ScenarioWords.Mistake.self) { try story.perform(command) }
+            #expect(throws: ScenarioWords.ParseError.self) { try story.perform(command) }
         }
     }
 

@@ -254,7 +254,7 @@ import WireFormat
     private func listObjection(to changes: [TargetSetChange]) throws -> String? {
         var checker = TargetLists()
         for node in [Forged.a, Forged.b] { for list in [older, newer] { checker.wrote(list, node) } }
-        var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b]))
+        var ledger = Ledger(bootstrapping: Forged.membership([Forged.a, Forged.b]))
         return try objection {
             for (position, change) in changes.enumerated() {
                 let entry = Forged.entry(UInt64(position + 1), 1)
@@ -266,9 +266,9 @@ import WireFormat
     }
 
     @Test func anOldCopyThatUndoesANewerListIsFound() throws {
-        let founding = [change(older, of: Forged.a, takesEffect: true), change(newer, of: Forged.a, takesEffect: true)]
-        #expect(try listObjection(to: founding + [change(older, of: Forged.b, takesEffect: false)]) == nil)
-        #expect(try listObjection(to: founding + [change(older, of: Forged.b, takesEffect: true)]) == "list-in-force")
+        let bootstrapping = [change(older, of: Forged.a, takesEffect: true), change(newer, of: Forged.a, takesEffect: true)]
+        #expect(try listObjection(to: bootstrapping + [change(older, of: Forged.b, takesEffect: false)]) == nil)
+        #expect(try listObjection(to: bootstrapping + [change(older, of: Forged.b, takesEffect: true)]) == "list-in-force")
         #expect(try listObjection(to: [change(older, of: Forged.a, takesEffect: false)]) == "list-in-force", "no list is in force")
         #expect(try listObjection(to: [change(older, of: Forged.c, takesEffect: true)]) == "list-in-force", "it has no such file")
     }

@@ -84,7 +84,7 @@ import WireFormat
     @Test func aStateThatIsNotThePresentOneIsFound() throws {
         func look(_ change: (inout Machine.Standing, inout ReplicaSnapshot) -> Void = { _, _ in }) throws -> String? {
             var checker = PublishedState()
-            var ledger = Ledger(founding: Forged.membership([Forged.a]))
+            var ledger = Ledger(bootstrapping: Forged.membership([Forged.a]))
             try ledger.commit(Forged.entry(1, 1), in: Term(1))
             checker.started(Forged.a, ledger)
             var state = try ready(false)
@@ -105,7 +105,7 @@ import WireFormat
     }
 
     @Test func aFloorThatNoDiskHoldsIsFound() throws {
-        var ledger = Ledger(founding: Forged.membership([Forged.a]))
+        var ledger = Ledger(bootstrapping: Forged.membership([Forged.a]))
         ledger.addDisk()
         try ledger.commit(Forged.entry(1, 1), in: Term(1))
         func propose(_ index: UInt64) throws -> String? {
@@ -138,7 +138,7 @@ import WireFormat
         let initial = Forged.membership([Forged.a, Forged.b])
         func found(isReplaced: Bool) throws -> String? {
             try objection {
-                try Founding.check(initial.members, against: initial, by: Forged.a, Ledger(founding: initial)) { _ in isReplaced }
+                try Founding.check(initial.members, against: initial, by: Forged.a, Ledger(bootstrapping: initial)) { _ in isReplaced }
             }
         }
         #expect(try found(isReplaced: false) == nil)
@@ -152,7 +152,7 @@ import WireFormat
             let before = before ?? former
             let leader = ChangeGuards.Leader(id: Forged.a, standing: Machine.Standing(), membership: before, local: instant(0))
             return try objection {
-                try guards.written(next, at: LogIndex(2), by: leader, Ledger(founding: before), ProofRounds())
+                try guards.written(next, at: LogIndex(2), by: leader, Ledger(bootstrapping: before), ProofRounds())
             }
         }
         #expect(try write(former) == nil)
@@ -228,7 +228,7 @@ import WireFormat
         var simulator = try Forged.simulator()
         simulator.drill = .end
         #expect(try objection { try simulator.checkDrill() } == nil)
-        simulator.drill = .putAside(ticket: 3)
+        simulator.drill = .inMaintenance(ticket: 3)
         #expect(try objection { try simulator.checkDrill() } == "drill")
         simulator.drilled = 3
         #expect(try objection { try simulator.checkDrill() } == nil)

@@ -10,13 +10,13 @@ func fuzz(_ input: FuzzInput) {
     guard input.variant > 0 else {
         if let trust = quorum_trust_parse(input.bytes, input.bytes.count) { quorum_trust_free(trust) }
         let text: String = String(decoding: input.bytes, as: UTF8.self)
-        return readAsMember(chain: text, authorities: text)
+        return readAsMember(chain: text, certificateAuthorities: text)
     }
     let all: [[UInt8]] = certificates(in: input.bytes)
-    let (authorities, served): (String, ArraySlice<[UInt8]>) = (pem(all.prefix(input.variant)), all.dropFirst(input.variant))
+    let (certificateAuthorities, served): (String, ArraySlice<[UInt8]>) = (pem(all.prefix(input.variant)), all.dropFirst(input.variant))
     if let leaf = served.first { quorum_certificate_names(leaf, leaf.count, { _, _, _, bytes, count in touch(bytes, count) }, nil) }
-    readAsMember(chain: pem(served), authorities: authorities)
-    readAsProbe(Array(served.joined()), authorities: authorities)
+    readAsMember(chain: pem(served), certificateAuthorities: certificateAuthorities)
+    readAsProbe(Array(served.joined()), certificateAuthorities: certificateAuthorities)
 }
 
 /// Each begins with two bytes of type and two of length.
@@ -31,9 +31,9 @@ private func pem(_ certificates: ArraySlice<[UInt8]>) -> String {
     return texts.map { "-----BEGIN CERTIFICATE-----\n\($0)\n-----END CERTIFICATE-----\n" }.joined()
 }
 
-private func readAsMember(chain: String, authorities: String) {
+private func readAsMember(chain: String, certificateAuthorities: String) {
     checkError { quorum_certificate_read(chain, chain.utf8.count, { _, _, _, bytes, count in touch(bytes, count) }, nil, $0) }
-    checkError { quorum_certificate_accepted(chain, authorities, $0) }
+    checkError { quorum_certificate_accepted(chain, certificateAuthorities, $0) }
 }
 
 private func checkError(of call: (UnsafeMutablePointer<CChar>) -> Int32) {
@@ -41,14 +41,14 @@ private func checkError(of call: (UnsafeMutablePointer<CChar>) -> Int32) {
     require(call(&error) >= 0 || error.firstIndex(of: 0) ?? 0 > 0, "a failure has no reason")
 }
 
-private func readAsProbe(_ der: [UInt8], authorities: String) {
+private func readAsProbe(_ der: [UInt8], certificateAuthorities: String) {
     guard let chain = quorum_chain_parse(der, der.count) else { return }
     defer { quorum_chain_free(chain) }
     require(quorum_chain_expiry(chain) <= quorum_chain_term(chain, 1).expiry, "a chain outlasts its leaf")
     quorum_chain_visit_leaf(chain, { _, _, _, bytes, count in touch(bytes, count) }, nil)
     _ = quorum_chain_names(chain, "db.lab.test", 0, 1)
     _ = quorum_chain_names(chain, "127.0.0.1", 1, 0)
-    guard let trust = quorum_trust_parse(authorities, authorities.utf8.count) else { return }
+    guard let trust = quorum_trust_parse(certificateAuthorities, certificateAuthorities.utf8.count) else { return }
     defer { quorum_trust_free(trust) }
     var term: quorum_term = quorum_term()
     _ = quorum_chain_verify(chain, trust, &term)

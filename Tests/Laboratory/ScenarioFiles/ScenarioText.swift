@@ -70,7 +70,7 @@ public struct ScenarioText {
     /// - Returns: the transcripts.
     /// - Throws: `ScenarioMistake` when a command fails or a transcript differs.
     public func play(
-        isRecording: Bool = false, _ perform: (String) throws(ScenarioWords.Mistake) -> [String]
+        isRecording: Bool = false, _ perform: (String) throws(ScenarioWords.ParseError) -> [String]
     ) throws(ScenarioMistake) -> [[String]] {
         var transcripts: [[String]] = []
         for command in commands {

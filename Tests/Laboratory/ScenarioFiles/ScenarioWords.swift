@@ -5,7 +5,7 @@ public struct ScenarioWords {
     private var options: [(key: String, value: String)] = []
 
     /// A mistake in the words, or in the outcome of the command.
-    public struct Mistake: Error, Equatable {
+    public struct ParseError: Error, Equatable {
         public var what: String
 
         public init(_ what: String) { self.what = what }
@@ -36,23 +36,23 @@ public struct ScenarioWords {
     }
 
     /// The value of an option that is a number; nil when it is not given.
-    public mutating func number(_ key: String) throws(Mistake) -> UInt64? {
+    public mutating func number(_ key: String) throws(ParseError) -> UInt64? {
         guard let value = option(key) else { return nil }
-        guard let number = UInt64(value) else { throw Mistake("\(key)=\(value): not a number") }
+        guard let number = UInt64(value) else { throw ParseError("\(key)=\(value): not a number") }
         return number
     }
 
     /// The next bare word, which is a time such as `250ms` or `3s`.
-    public mutating func duration() throws(Mistake) -> Duration {
+    public mutating func duration() throws(ParseError) -> Duration {
         let word = word() ?? ""
         if word.hasSuffix("ms"), let number = Int64(word.dropLast(2)) { return .milliseconds(number) }
         if word.hasSuffix("s"), let number = Int64(word.dropLast()) { return .seconds(number) }
-        throw Mistake("\(verb): \(word) is no time")
+        throw ParseError("\(verb): \(word) is no time")
     }
 
     /// To be called once all is taken.
-    public func end() throws(Mistake) {
-        if let word = bare.first { throw Mistake("\(verb): what does \(word) mean?") }
-        if let option = options.first { throw Mistake("\(verb): what does \(option.key)= mean?") }
+    public func end() throws(ParseError) {
+        if let word = bare.first { throw ParseError("\(verb): what does \(word) mean?") }
+        if let option = options.first { throw ParseError("\(verb): what does \(option.key)= mean?") }
     }
 }

@@ -29,11 +29,11 @@ struct BatchState {
         guard let path = options.stateFile, FileManager.default.fileExists(atPath: path) else { return state }
         let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(String.init)
         guard lines.count >= 4, lines[0] == state.header else {
-            throw Options.Mistake(words: "\(path) is of another batch: remove it, or give another name")
+            throw Options.ParseError(words: "\(path) is of another batch: remove it, or give another name")
         }
         guard let next = UInt64(lines[1]), let runs = Int(lines[2]), let total = RunReport(line: lines[3]),
             next == options.seeds.lowerBound + UInt64(runs), runs <= options.seeds.count
-        else { throw Options.Mistake(words: "\(path) cannot be read") }
+        else { throw Options.ParseError(words: "\(path) cannot be read") }
         state.nextSeed = next
         state.runs = runs
         state.total = total

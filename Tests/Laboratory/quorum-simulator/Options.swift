@@ -40,9 +40,9 @@ struct Options: Sendable {
         """
 
     /// A mistake in the arguments, in words.
-    struct Mistake: Error { var words: String }
+    struct ParseError: Error { var words: String }
 
-    init(_ arguments: [String]) throws(Mistake) {
+    init(_ arguments: [String]) throws(ParseError) {
         var left = arguments[...]
         var total: Int?
         var hasSeed = false
@@ -65,22 +65,22 @@ struct Options: Sendable {
             case "--announce": announceFile = left.popFirst()
             case "--record":
                 guard let machine = left.popFirst(), let file = left.popFirst() else {
-                    throw Mistake(words: "--record needs a machine such as m0, and a file")
+                    throw ParseError(words: "--record needs a machine such as m0, and a file")
                 }
                 recording = (machine, file)
             case "--replay":
-                guard let file = left.popFirst() else { throw Mistake(words: "--replay needs a file") }
+                guard let file = left.popFirst() else { throw ParseError(words: "--replay needs a file") }
                 replayFile = file
             case "--stories":
-                guard let folder = left.popFirst() else { throw Mistake(words: "--stories needs a folder") }
+                guard let folder = left.popFirst() else { throw ParseError(words: "--stories needs a folder") }
                 storyFolder = folder
             case "--quiet": isQuiet = true
-            default: throw Mistake(words: "unknown argument \(argument)")
+            default: throw ParseError(words: "unknown argument \(argument)")
             }
         }
         if replayFile != nil || storyFolder != nil { return }
-        guard recording == nil || hasSeed || isWorker else { throw Mistake(words: "--record goes with --seed") }
-        guard hasSeed || hasSeeds || total != nil else { throw Mistake(words: "neither --seed nor --seeds nor --events is given") }
+        guard recording == nil || hasSeed || isWorker else { throw ParseError(words: "--record goes with --seed") }
+        guard hasSeed || hasSeeds || total != nil else { throw ParseError(words: "neither --seed nor --seeds nor --events is given") }
         isSingle = hasSeed
         if let total { take(total, hasSeed: hasSeed, hasSeeds: hasSeeds) }
     }
@@ -99,19 +99,19 @@ struct Options: Sendable {
         }
     }
 
-    private static func number(_ word: String?, _ name: String) throws(Mistake) -> UInt64 {
-        guard let word else { throw Mistake(words: "\(name) needs a number") }
+    private static func number(_ word: String?, _ name: String) throws(ParseError) -> UInt64 {
+        guard let word else { throw ParseError(words: "\(name) needs a number") }
         if let number = UInt64(word) { return number }
-        guard let number = Double(word), number >= 0, number < 1e18 else { throw Mistake(words: "\(name): \(word) is no number") }
+        guard let number = Double(word), number >= 0, number < 1e18 else { throw ParseError(words: "\(name): \(word) is no number") }
         return UInt64(number)
     }
 
-    private static func range(_ word: String?) throws(Mistake) -> ClosedRange<UInt64> {
+    private static func range(_ word: String?) throws(ParseError) -> ClosedRange<UInt64> {
         let ends = (word ?? "").split(separator: ".", omittingEmptySubsequences: true).map(String.init)
-        guard ends.count == 2 else { throw Mistake(words: "--seeds needs a range like 1..100") }
+        guard ends.count == 2 else { throw ParseError(words: "--seeds needs a range like 1..100") }
         let first = try number(ends[0], "--seeds")
         let last = try number(ends[1], "--seeds")
-        guard first <= last else { throw Mistake(words: "--seeds \(first)..\(last) is empty") }
+        guard first <= last else { throw ParseError(words: "--seeds \(first)..\(last) is empty") }
         return first...last
     }
 }

@@ -16,7 +16,7 @@ enum Stories {
             let url = URL(fileURLWithPath: folder).appendingPathComponent(name)
             var story = Story()
             do {
-                _ = try ScenarioText(String(contentsOf: url, encoding: .utf8)).play { command throws(ScenarioWords.Mistake) in
+                _ = try ScenarioText(String(contentsOf: url, encoding: .utf8)).play { command throws(ScenarioWords.ParseError) in
                     try story.perform(command)
                 }
             } catch let mistake as ScenarioMistake {

@@ -7,7 +7,7 @@ do {
     if options.isWorker { try Worker.run(options) }
     if options.isSingle { exit(try SingleRun.run(options)) }
     exit(try Batch(options).run())
-} catch let mistake as Options.Mistake {
+} catch let mistake as Options.ParseError {
     print(mistake.words + "\n" + Options.usage)
     exit(2)
 } catch {

@@ -43,7 +43,7 @@ import Testing
 
     @Test func `Every node's families and the leader's are told apart`() {
         let node = Catalog.all.filter { $0.scope == .everyNode }.map(\.name)
-        let view = Catalog.all.filter { $0.scope == .provenLeader }.map(\.name)
+        let view = Catalog.all.filter { $0.scope == .confirmedLeader }.map(\.name)
         #expect(Catalog.nodeFamilies(ExampleFacts.leader()).map(\.name).sorted() == node.sorted())
         #expect(Catalog.viewFamilies(ExampleFacts.view()).map(\.name).sorted() == view.sorted())
     }

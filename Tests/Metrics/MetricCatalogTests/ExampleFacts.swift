@@ -36,8 +36,10 @@ enum ExampleFacts {
         facts.process.maximumFileDescriptors = 1_024
         facts.process.startTime = WallTime(milliseconds: 1_772_360_000_120)
         facts.process.threads = 9
-        facts.proofFailures = ["not_leader", "leadership_lost", "no_round", "stale", "timeout"].map { count($0, $0 == "stale" ? 2 : 0) }
-        facts.proofDuration = histogram([400_000, 900_000])
+        facts.leadershipCheckFailures = ["not_leader", "leadership_lost", "no_round", "stale", "timeout"].map {
+            count($0, $0 == "stale" ? 2 : 0)
+        }
+        facts.leadershipCheckDuration = histogram([400_000, 900_000])
         facts.commitDuration = histogram([700_000, 800_000, 5_000_000_000])
         facts.syncDuration = histogram([300_000])
         facts.storage = NodeFacts.StorageFacts(

@@ -10,7 +10,7 @@ import Testing
     /// The first address of `www` fails, and is the only one in the next answer.
     @Test func `a run keeps its address when DNS gives another part of the pool meanwhile`() async throws {
         let names = try TestNameServer(["bare.example": ["127.0.0.1"], "www.example": ["127.0.0.8", "127.0.0.9"]])
-        let probes = OneOffProbes(ProbeSettings(userAgent: "", authorities: nil, nameServer: names.address))
+        let probes = OneOffProbes(ProbeSettings(userAgent: "", certificateAuthorities: nil, nameServer: names.address))
         defer { withExtendedLifetime(names) { probes.stop() } }
         let broken = Mutex<NetworkAddress?>(nil)
         let request = ProbeRequest(address: "bare.example", timeout: .seconds(60), isBuiltIn: true) { run in

@@ -8,11 +8,11 @@ import Testing
 /// Targets behind TLS, served by the `openssl` program.
 @Suite(.idlePool, .needs("/usr/bin/openssl"), .timeLimit(.minutes(3))) struct CertificateTests {
     private static let now = Int64(Date().timeIntervalSince1970)
-    private let authority: CertificateAuthority
+    private let ca: CertificateAuthority
     private let folder: URL
 
     init() throws {
-        authority = try CertificateAuthority(cluster: "test", days: 365, now: CertificateTests.now)
+        ca = try CertificateAuthority(cluster: "test", days: 365, now: CertificateTests.now)
         folder = FileManager.default.temporaryDirectory.appending(path: "quorum-certificates-\(UUID())")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     }
@@ -26,7 +26,7 @@ import Testing
         ofServerFor host: String, at name: String = "127.0.0.1", trusting trusted: CertificateAuthority,
         next: (TestProber, pid_t) async throws -> Void = { _, _ in }
     ) async throws -> (problem: TargetProblem?, end: Int64?) {
-        let issued = try authority.issueMember("server", hosts: [host], days: 30, now: CertificateTests.now)
+        let issued = try ca.issueMember("server", hosts: [host], days: 30, now: CertificateTests.now)
         for (name, text) in [("certificate", issued.certificate), ("key", issued.key), ("trusted", trusted.issued.certificate)] {
             try Data(text.utf8).write(to: folder.appending(path: name))
         }
@@ -55,7 +55,7 @@ import Testing
             said += String(decoding: more, as: UTF8.self)
         }
         let port = said.split(separator: "\n").first { $0.hasPrefix("ACCEPT") }?.split(separator: ":").last ?? ""
-        let prober = try TestProber(authorities: folder.appending(path: "trusted").path())
+        let prober = try TestProber(certificateAuthorities: folder.appending(path: "trusted").path())
         prober.watch([(.http, "https://\(name):\(port)/")])
         let problem = try await prober.verdict()
         let end = prober.loop.measurements.certificates(of: TargetID(1))?.earliest.expiry
@@ -64,14 +64,14 @@ import Testing
     }
 
     @Test func aPageBehindAValidCertificateIsReachedAndItsEndIsKnown() async throws {
-        let (problem, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority)
+        let (problem, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: ca)
         #expect(problem == nil)
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
     /// The server may have a new certificate by then, which only other probers see.
     @Test func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
-        let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { prober, server in
+        let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: ca) { prober, server in
             kill(server, SIGSTOP)
             _ = try await prober.report { _ in prober.loop.measurements.certificates(of: TargetID(1)) == nil }
         }
@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test func aServerWithANameHasToProveThatName() async throws {
-        #expect(try await verdict(ofServerFor: "localhost", at: "localhost", trusting: authority).problem == nil)
+        #expect(try await verdict(ofServerFor: "localhost", at: "localhost", trusting: ca).problem == nil)
     }
 
     /// As on machines at home: each has its own, and the list of authorities holds them all.
@@ -104,13 +104,13 @@ import Testing
     }
 
     @Test func aCertificateForAnotherNameIsNamed() async throws {
-        let (problem, end) = try await verdict(ofServerFor: "other.example", at: "localhost", trusting: authority)
+        let (problem, end) = try await verdict(ofServerFor: "other.example", at: "localhost", trusting: ca)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
     @Test func aCertificateForAnotherHostIsNamed() async throws {
-        let (problem, end) = try await verdict(ofServerFor: "other.example", trusting: authority)
+        let (problem, end) = try await verdict(ofServerFor: "other.example", trusting: ca)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400, "also when it is refused")
     }

@@ -22,24 +22,24 @@ struct FallbackSurveyTests {
             for _ in 0..<span / interval {
                 let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
                 let all = addresses.compactMap { NetworkAddress(octets: prefix + [$0]) }
-                let visit = survey.takeVisit(besides: [Hop(host: nil, address: all[0])], at: now)
+                let trial = survey.takeTrial(besides: [Hop(host: nil, address: all[0])], at: now)
                 survey.keep(all, of: nil, at: now)
                 var verdict = ProbeResult(outcome: .success)
                 (verdict.ended, verdict.address) = (now, all[0])
-                if let visit {
+                if let trial {
                     var result = verdict
-                    verdict.isVisit = visit.hop.map { all.contains($0.address) } ?? true
-                    if verdict.isVisit {
-                        let key: UInt8 = visit.hop?.address.octets.last ?? 0
-                        result.address = visit.hop?.address
+                    verdict.isTrial = trial.hop.map { all.contains($0.address) } ?? true
+                    if verdict.isTrial {
+                        let key: UInt8 = trial.hop?.address.octets.last ?? 0
+                        result.address = trial.hop?.address
                         if let problem = problems[key] { result.outcome = .failure(problem) }
-                        if let hop = visit.hop, let context = survey.context {
+                        if let hop = trial.hop, let context = survey.context {
                             let site = IPv6Watch.Site(name: context.name, hop: hop)
                             if result.isSuccess { context.ipv6.responded(site, at: now) } else { context.ipv6.fellSilent(hop.address) }
                         }
                         visits.append(key)
                     }
-                    survey.record(visit: result, of: visit, verdict: verdict)
+                    survey.record(trial: result, of: trial, verdict: verdict)
                 }
                 survey.conclude(verdict, avoidsGzip: problems[0] != nil)
                 if opinions.last != .some(survey.needsFallback) { opinions.append(survey.needsFallback) }
@@ -50,11 +50,11 @@ struct FallbackSurveyTests {
     }
 
     @Test(arguments: [0, 2] as [UInt8], [TargetProblem(status: 503), TargetProblem(.certificate), TargetProblem(reason: "body mismatch")])
-    func `a wrong response counts after three visits, and its return is told`(way: UInt8, problem: TargetProblem) {
-        var site = Site(addresses: way == 0 ? [1] : [1, 2], problems: [way: problem])
+    func `a wrong response counts after three visits, and its return is told`(alternative: UInt8, problem: TargetProblem) {
+        var site = Site(addresses: alternative == 0 ? [1] : [1, 2], problems: [alternative: problem])
         #expect(site.run(180) == [nil])
         #expect(site.run(15) == [true])
-        #expect(site.visits == [way, way, way])
+        #expect(site.visits == [alternative, alternative, alternative])
         site.problems = [:]
         #expect(site.run(60).last == false)
         #expect(site.survey.changes.map(\.result.isSuccess) == [false, true])

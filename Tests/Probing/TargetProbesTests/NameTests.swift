@@ -41,10 +41,10 @@ import Testing
         // The addresses have outlived their time, and each probe succeeds all the same.
         for fail in [names.fallSilent, names.breakDown, names.breakDownPartly] {
             fail()
-            let (questions, answered) = (names.questions, prober.loop.statistics.answered)
+            let (questions, responded) = (names.questions, prober.loop.statistics.responded)
             _ = try await prober.report { report in
                 #expect(!report.exceptions.contains { $0.stage == .lost })
-                return names.questions >= questions + 2 && prober.loop.statistics.answered >= answered + 4
+                return names.questions >= questions + 2 && prober.loop.statistics.responded >= responded + 4
             }
         }
     }
@@ -77,7 +77,7 @@ import Testing
         let dead = try TestServer(.hangsUp, address: "127.0.0.9", port: server.port)
         let prober = try TestProber(interval: .seconds(1), nameServer: names.address)
         prober.watch([(.http, "http://one.example:\(server.port)")])
-        _ = try await prober.report { _ in prober.loop.statistics.answered >= 13 }
+        _ = try await prober.report { _ in prober.loop.statistics.responded >= 13 }
         #expect(names.questions >= 4, "the order has changed")
         // The first probe may try it, and so may one that a busy machine delays. Without a memory, half of them would.
         #expect(dead.connections <= 2)
@@ -88,7 +88,7 @@ import Testing
         let server = try TestServer(.accepts)
         let prober = try TestProber(interval: .seconds(20), nameServer: names.address)
         prober.watch((0..<200).map { _ in (.tcp, "one.example:\(server.port)") })
-        _ = try await prober.report { _ in prober.loop.statistics.answered >= 50 }
+        _ = try await prober.report { _ in prober.loop.statistics.responded >= 50 }
         // A question without an answer is asked three times, a second apart. The test's own server may be that slow on a busy machine.
         #expect((1...3).contains(names.questions), "\(names.questions) questions for 200 targets")
     }

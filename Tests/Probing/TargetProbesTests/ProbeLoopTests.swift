@@ -71,7 +71,7 @@ import Testing
         server = nil
         let lost = try await prober.report { $0.exceptions.first?.stage == .lost }
         #expect(lost.observer == NodeID(7) && lost.exceptions.first?.problem == .refused)
-        #expect(prober.loop.statistics.failed(.refused) >= 2 && prober.loop.statistics.answered >= 1)
+        #expect(prober.loop.statistics.failed(.refused) >= 2 && prober.loop.statistics.responded >= 1)
         #expect(prober.loop.measurements.result(of: TargetID(1))?.detail == "127.0.0.1: connection refused")
     }
 
@@ -102,7 +102,7 @@ import Testing
         target.module = "chat"
         prober.loop.watch([(TargetID(1), target)], knownThrough: TargetID(1), turn: 0, of: 1)
         _ = try await prober.report { _ in prober.notices.contains { $0.description.contains("chat") } }
-        #expect(prober.loop.statistics.answered == 0)
+        #expect(prober.loop.statistics.responded == 0)
         for (word, stages) in [("pong", []), ("other", [TargetException.Stage.lost])] {
             let text = "modules: {chat: {prober: tcp, tcp: {query_response: [{send: ping}, {expect_bytes: \(word)}]}}}"
             prober.loop.use(try ModuleSet(OptionFile(path: "modules"), text: text))

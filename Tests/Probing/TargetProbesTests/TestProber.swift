@@ -18,12 +18,13 @@ final class TestProber: Sendable {
     var notices: [ProbeNotice] { noticed.notices.withLock { $0 } }
 
     /// - Parameter interval: long enough for a busy machine, because a probe waits for a connection for a quarter of it.
-    init(interval: Duration = .seconds(2), authorities: String? = nil, nameServer: String? = nil) throws {
+    init(interval: Duration = .seconds(2), certificateAuthorities: String? = nil, nameServer: String? = nil) throws {
         let (reports, continuation) = AsyncStream<TargetReport>.makeStream()
         let noticed = NoticeBox()
         loop = ProbeLoop(
             ProbeLoop.Settings(
-                observer: NodeID(7), timing: try TargetSetTiming(interval: interval), authorities: authorities, nameServer: nameServer)
+                observer: NodeID(7), timing: try TargetSetTiming(interval: interval), certificateAuthorities: certificateAuthorities,
+                nameServer: nameServer)
         ) {
             continuation.yield($0)
         } notice: { notice in

@@ -13,8 +13,8 @@ import Testing
         ("quorum_json: body.a + 1 > 2", "arithmetic is not supported"), ("quorum_json: size(body)", "neither true nor false"),
     ])
     func aBadValueIsAnErrorWithItsPosition(label: String, words: String) throws {
-        let mistakes: [String] = try group(label).mistakes
-        #expect(mistakes.map { $0.hasPrefix("a.yml:2:26: ") && $0.contains(words) } == [true], "\(mistakes)")
+        let errors: [String] = try group(label).errors
+        #expect(errors.map { $0.hasPrefix("a.yml:2:26: ") && $0.contains(words) } == [true], "\(errors)")
     }
 
     @Test func checksNeedTheirLevelAndAreExportedAsTheyAre() throws {
@@ -38,7 +38,7 @@ import Testing
     ])
     func aCommaWithoutQuotesIsNamedWithTheRightForm(labels: String, form: String) throws {
         let reading: Reading = try group(labels)
-        #expect((reading.warnings + reading.mistakes).map { $0.hasSuffix(form) } == [true], "\(reading)")
+        #expect((reading.warnings + reading.errors).map { $0.hasSuffix(form) } == [true], "\(reading)")
     }
 
     @Test(arguments: [
@@ -89,14 +89,14 @@ import Testing
     @Test(arguments: ["quorum_json: !has(body.error)", "quorum_json: ! has(body.error)", "quorum_body: #menu", "quorum_body_not: null"])
     func aCheckThatYAMLSwallowsIsAnError(label: String) throws {
         let reading: Reading = try read("- targets: ['http://a']\n  labels:\n    module: http\n    \(label)\n")
-        #expect(reading.mistakes.map { $0.hasPrefix("a.yml:4:") && $0.contains("quote") } == [true])
+        #expect(reading.errors.map { $0.hasPrefix("a.yml:4:") && $0.contains("quote") } == [true])
     }
 
     @Test func aCheckThatWouldBeLostIsAnError() throws {
-        #expect(try group("quorum_body: Welcome, Ann").mistakes.count == 1)
+        #expect(try group("quorum_body: Welcome, Ann").errors.count == 1)
         let plain: String = "- targets: ['http://a']\n"
         let checked: String = "- {targets: ['http://a'], labels: {quorum_body: ok}}\n"
-        #expect(try read(plain + checked).mistakes.map { $0.contains("without this check") } == [true])
+        #expect(try read(plain + checked).errors.map { $0.contains("without this check") } == [true])
         #expect(try read(checked + plain).labels == ["quorum_body=ok"])
     }
 

@@ -54,7 +54,7 @@ import WatchList
         var (draws, count): (Draws, Int) = (Draws(random: RandomSource(seed: hasModuleFile ? 1 : 2)), 0)
         for _ in 0..<150 {
             let groups: [String] = try (0..<6).map { _ in try draws.group() }
-            let usable: [String] = try groups.filter { try read("[\($0)]", as: "a.json", hasModuleFile: hasModuleFile).mistakes.isEmpty }
+            let usable: [String] = try groups.filter { try read("[\($0)]", as: "a.json", hasModuleFile: hasModuleFile).errors.isEmpty }
             let file: String = "[\(usable.joined(separator: ",\n"))]"
             let list: TargetList = TargetList(try read(file, as: "a.json", hasModuleFile: hasModuleFile).targets)
             count += list.targets.count
@@ -64,7 +64,7 @@ import WatchList
                 #expect(export.inexact == [], "\(file)")
                 for (name, text) in [("a.yml", export.yaml), ("a.json", export.json)] {
                     let again: Reading = try read(text, as: name, hasModuleFile: hasModuleFile)
-                    #expect(again.mistakes == [] && TargetList(again.targets).digest == list.digest, "\(file)\n\(text)")
+                    #expect(again.errors == [] && TargetList(again.targets).digest == list.digest, "\(file)\n\(text)")
                 }
             }
         }
@@ -105,7 +105,7 @@ import WatchList
     }
 
     @Test func aGroupCanBeAppendedToAnEmptyList() throws {
-        #expect(try read(ListExport([], modules: .builtIn).yaml) == Reading(targets: [], warnings: [], mistakes: []))
+        #expect(try read(ListExport([], modules: .builtIn).yaml) == Reading(targets: [], warnings: [], errors: []))
         #expect(try read(ListExport([], modules: .builtIn).yaml + "- targets: ['db1:1']\n").names == ["db1:1"])
     }
 

@@ -15,7 +15,7 @@ import Testing
         let folder = try ListFolder()
         let text = (hasMark ? "\u{FEFF}" : "") + Self.text
         try folder.write(Array(try #require(text.data(using: encoding))), to: "a.yml")
-        #expect(folder.read("a.yml").mistakes.map { $0.hasSuffix("save the file as UTF-8") } == [true])
+        #expect(folder.read("a.yml").errors.map { $0.hasSuffix("save the file as UTF-8") } == [true])
     }
 
     @Test func marksAndForeignLineEndsDoNotMatter() throws {
@@ -34,36 +34,36 @@ import Testing
     @Test func anotherEncodingIsNamedWithItsPlace() throws {
         let folder = try ListFolder()
         try folder.write(Array("# x\n- targets: [B".utf8) + [0xFC, 0x5D], to: "a.yml")
-        #expect(folder.read("a.yml").mistakes == ["a.yml:2:14: is a character that is not UTF-8; save the file as UTF-8"])
+        #expect(folder.read("a.yml").errors == ["a.yml:2:14: is a character that is not UTF-8; save the file as UTF-8"])
     }
 
     /// A file without a list may be about to be written, or its generator may have failed.
     @Test func onlyAnExplicitListOrTheTemplateIsEmpty() throws {
-        #expect(try read("[]") == Reading(targets: [], warnings: [], mistakes: []))
-        #expect(try read("[]", as: "a.json") == Reading(targets: [], warnings: [], mistakes: []))
+        #expect(try read("[]") == Reading(targets: [], warnings: [], errors: []))
+        #expect(try read("[]", as: "a.json") == Reading(targets: [], warnings: [], errors: []))
         for (text, name) in ["", "\n", "\r\n", "\u{FEFF}", "# Generated.\n", "---\n", "null"].map({ ($0, "a.yml") }) + [
             ("null\n", "a.json")
         ] {
-            #expect(try read(text, as: name).mistakes.map { $0.hasPrefix("\(name):1:1: the file holds nothing") } == [true], "\(text)")
+            #expect(try read(text, as: name).errors.map { $0.hasPrefix("\(name):1:1: the file holds nothing") } == [true], "\(text)")
         }
         for start in ["", "\u{FEFF}"] {
             let template: String = start + WatchFiles.templateStart + " reaches the whole cluster.\r\n#\r\n"
-            #expect(try read(template) == Reading(targets: [], warnings: ["a.yml:1:1: the file lists no targets"], mistakes: []))
+            #expect(try read(template) == Reading(targets: [], warnings: ["a.yml:1:1: the file lists no targets"], errors: []))
             #expect(try read(template + "- targets: [a]").names == ["a"])
         }
         let folder = try ListFolder()
         try folder.write("- targets: [a]\n- targets:\n- {}\n- targets: []\n- {targets: ['', ~], labels: []}", to: "1.yml")
         #expect(folder.read("1.yml").names == ["a"])
         try folder.write("", to: "2.json")
-        #expect(folder.read("1.yml", "2.json").mistakes.first?.contains("2.json:1:1: the file holds nothing") == true)
+        #expect(folder.read("1.yml", "2.json").errors.first?.contains("2.json:1:1: the file holds nothing") == true)
     }
 
     /// An editor may have taken it away for a moment.
     @Test func aMissingFileDoesNotEndTheWatchOfItsServers() throws {
         let folder = try ListFolder()
         try folder.write("- targets: [a]", to: "1.yml")
-        #expect(folder.read("1.yml", "2.yml").mistakes.first?.contains("2.yml: no file has this name") == true)
-        #expect(folder.read("*.json", "?.json").mistakes.count == 1)
+        #expect(folder.read("1.yml", "2.yml").errors.first?.contains("2.yml: no file has this name") == true)
+        #expect(folder.read("*.json", "?.json").errors.count == 1)
     }
 
     @Test func aSecondDocumentIsLeftOutAndNamed() throws {
@@ -82,17 +82,17 @@ import Testing
         let partly = folder.read("r1.yml", "s*.yml")
         #expect(partly.names == ["a"])
         #expect(partly.warnings == ["s*.yml: no file has this name"])
-        #expect(folder.read("s.yml").mistakes.count == 1)
+        #expect(folder.read("s.yml").errors.count == 1)
     }
 
     @Test func whatIsNoFileIsNamed() throws {
         let folder = try ListFolder()
         try FileManager.default.createDirectory(at: folder.url.appending(path: "d.yml"), withIntermediateDirectories: false)
-        #expect(folder.read("d.yml").mistakes == ["d.yml: is a directory; allowed: a file, or a pattern such as d.yml/*.yml"])
+        #expect(folder.read("d.yml").errors == ["d.yml: is a directory; allowed: a file, or a pattern such as d.yml/*.yml"])
         #expect(unsafe mkfifo(folder.path("p.yml"), 0o600) == 0)
-        #expect(folder.read("p.yml").mistakes == ["p.yml: is a pipe or a device; allowed: a file"])
+        #expect(folder.read("p.yml").errors == ["p.yml: is a pipe or a device; allowed: a file"])
         try FileManager.default.createSymbolicLink(atPath: folder.path("l.yml"), withDestinationPath: "nowhere")
-        #expect(folder.read("l.yml").mistakes == ["l.yml: cannot be read: No such file or directory"])
+        #expect(folder.read("l.yml").errors == ["l.yml: cannot be read: No such file or directory"])
         #expect(throws: ListProblem(text: "is too large: the limit is 4 bytes")) {
             try folder.write("12345", to: "big.yml")
             _ = try ListFile.read(folder.path("big.yml"), maximumBytes: 4)

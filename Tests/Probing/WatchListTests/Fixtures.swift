@@ -25,11 +25,11 @@ final class ListFolder {
 
     /// The result for some of the files, with their names instead of their paths.
     func read(_ patterns: String..., hasModuleFile: Bool = false) -> Reading {
-        do throws(WatchMistakes) {
+        do throws(WatchListErrors) {
             let servers = try WatchFiles(patterns: patterns.map(path), modules: hasModuleFile ? .allInFile : .builtIn).read()
-            return Reading(targets: servers.list.targets, warnings: servers.warnings.map(short), mistakes: [])
+            return Reading(targets: servers.list.targets, warnings: servers.warnings.map(short), errors: [])
         } catch {
-            return Reading(targets: [], warnings: [], mistakes: error.lines.map(short))
+            return Reading(targets: [], warnings: [], errors: error.lines.map(short))
         }
     }
 
@@ -39,7 +39,7 @@ final class ListFolder {
 struct Reading: Equatable {
     let targets: [Target]
     let warnings: [String]
-    let mistakes: [String]
+    let errors: [String]
 
     var names: [String] { targets.map(\.name) }
     var addresses: [String] { targets.map(\.address) }

@@ -40,24 +40,24 @@ import Testing
         #expect(named.addresses == ["10.0.0.7:5432"])
         #expect(named.labels == ["rack=r7"])
         #expect(
-            try read("- targets: [a, b]\n  labels: {member: db1}").mistakes == [
+            try read("- targets: [a, b]\n  labels: {member: db1}").errors == [
                 "a.yml:1:12: the label member names 2 targets \"db1\"; allowed: one target in a group with this label"
             ])
     }
 
     @Test func limitsAreNamed() throws {
         let many = (0...PublishedLabels.maximumCount).map { "l\($0): x" }.joined(separator: ", ")
-        #expect(try read("- targets: [a]\n  labels: {\(many)}").mistakes.first?.hasSuffix("65 labels; allowed: at most 64") == true)
+        #expect(try read("- targets: [a]\n  labels: {\(many)}").errors.first?.hasSuffix("65 labels; allowed: at most 64") == true)
         let long = String(repeating: "x", count: PublishedLabels.maximumValueBytes + 1)
-        #expect(try read("- targets: [a]\n  labels: {b: \(long)}").mistakes.first?.contains("\"b\" is too long") == true)
+        #expect(try read("- targets: [a]\n  labels: {b: \(long)}").errors.first?.contains("\"b\" is too long") == true)
         // The dots become underscores. A second label of that name gives the first one a longer name, and the longer name counts.
         let name = "a" + String(repeating: ".", count: PublishedLabels.maximumNameBytes - 1)
-        #expect(try read("- targets: [a]\n  labels: {\(name): x}").mistakes == [])
+        #expect(try read("- targets: [a]\n  labels: {\(name): x}").errors == [])
         #expect(
-            try read("- targets: [a]\n  labels: {\(name): x, \(name.replacing(".", with: "_")): y}").mistakes.first?
+            try read("- targets: [a]\n  labels: {\(name): x, \(name.replacing(".", with: "_")): y}").errors.first?
                 .hasSuffix("is too long; allowed: 256 bytes for its name in the metrics, 1024 for the value") == true)
         let targets = (0...TargetList.maximumTargets).map { "a\($0)" }.joined(separator: ", ")
-        #expect(try read("- targets: [\(targets)]").mistakes == ["the lists: have 20001 targets; allowed: at most 20000"])
+        #expect(try read("- targets: [\(targets)]").errors == ["the lists: have 20001 targets; allowed: at most 20000"])
     }
 
     @Test func aTargetThatIsListedTwiceCountsOnce() throws {

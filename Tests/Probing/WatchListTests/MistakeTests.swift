@@ -25,8 +25,8 @@ import Testing
     ])
     func yaml(text: String, beginning: String) throws {
         let reading = try read(text)
-        #expect(reading.mistakes.count == 1)
-        #expect(reading.mistakes.first?.hasPrefix(beginning) == true, "\(reading.mistakes)")
+        #expect(reading.errors.count == 1)
+        #expect(reading.errors.first?.hasPrefix(beginning) == true, "\(reading.errors)")
     }
 
     @Test(arguments: [
@@ -45,13 +45,13 @@ import Testing
     ])
     func json(text: String, beginning: String) throws {
         let reading = try read(text, as: "a.json")
-        #expect(reading.mistakes.count == 1)
-        #expect(reading.mistakes.first?.hasPrefix(beginning) == true, "\(reading.mistakes)")
+        #expect(reading.errors.count == 1)
+        #expect(reading.errors.first?.hasPrefix(beginning) == true, "\(reading.errors)")
     }
 
     @Test func allMistakesAreNamedAtOnceUpToALimit() throws {
-        #expect(try read("- targets: ['a:x', 'b:y']\n- target: []").mistakes.count == 3)
-        let many = try read((0..<100).map { "- targets: ['a:x\($0)']" }.joined(separator: "\n")).mistakes
+        #expect(try read("- targets: ['a:x', 'b:y']\n- target: []").errors.count == 3)
+        let many = try read((0..<100).map { "- targets: ['a:x\($0)']" }.joined(separator: "\n")).errors
         #expect(many.count == NoteLines.maximumLines + 1)
         #expect(many.last == "and 80 more")
     }
@@ -60,7 +60,7 @@ import Testing
         let folder = try ListFolder()
         try folder.write("- targets: [a]", to: "1.yml")
         try folder.write("- targets: ['b:x']", to: "2.yml")
-        #expect(folder.read("*.yml").mistakes.count == 1)
+        #expect(folder.read("*.yml").errors.count == 1)
         #expect(folder.read("1.yml").names == ["a"])
     }
 
@@ -71,13 +71,13 @@ import Testing
             let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
             text += "- &a\(level) [\(aliases)]\n"
         }
-        #expect(try read(text).mistakes == ["a.yml:7:8: is where the file exceeds 2000000 values; allowed: fewer"])
+        #expect(try read(text).errors == ["a.yml:7:8: is where the file exceeds 2000000 values; allowed: fewer"])
     }
 
     @Test(arguments: ["[", "- ", "? ", "{a: "]) func deepNestingIsRefused(opening: String) throws {
         let text = String(repeating: opening, count: 100_000)
-        #expect(try read(text).mistakes.count == 1)
-        #expect(try read("[" + text, as: "a.json").mistakes.count == 1)
+        #expect(try read(text).errors.count == 1)
+        #expect(try read("[" + text, as: "a.json").errors.count == 1)
     }
 
     @Test func partsMayBeRepeatedAndMerged() throws {
@@ -125,7 +125,7 @@ import Testing
                 if bytes.isEmpty { bytes = [0x20] }
             }
             try folder.write(bytes, to: name)
-            for line in folder.read(name).mistakes { #expect(line.hasPrefix(name) && !line.contains("\n")) }
+            for line in folder.read(name).errors { #expect(line.hasPrefix(name) && !line.contains("\n")) }
         }
     }
 }

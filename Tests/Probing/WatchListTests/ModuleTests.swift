@@ -51,7 +51,7 @@ import Testing
     func labelsSayHowAGroupIsProbed(address: String, labels: String, hasFile: Bool, expected: String, note: String?) throws {
         let reading = try read("- targets: ['\(address)']\n  labels: {\(labels)}", hasModuleFile: hasFile)
         #expect(reading.targets.map(summary).joined() == expected)
-        let notes = (reading.warnings + reading.mistakes).joined()
+        let notes = (reading.warnings + reading.errors).joined()
         #expect(note.map { notes.contains($0) } ?? notes.isEmpty, "\(notes)")
     }
 
@@ -73,7 +73,7 @@ import Testing
         #expect(guessed.guesses.first?.text.contains("\"a\" and 1 more have no module, so the probe is tcp_connect on port 80") == true)
         let given = try WatchFiles(patterns: ["icmp=" + path, "ssh_banner=" + path]).read()
         #expect(given.list.countsByModule == "4 icmp, 4 ssh_banner, 1 http_2xx" && given.guesses.isEmpty)
-        #expect(throws: WatchMistakes.self) { try WatchFiles(patterns: ["dns=" + path]).read() }
+        #expect(throws: WatchListErrors.self) { try WatchFiles(patterns: ["dns=" + path]).read() }
     }
 
     /// The encodings are those of Python's `idna` codec.
@@ -89,9 +89,9 @@ import Testing
 
     @Test func aHugeListIsRefusedBeforeItsEnd() throws {
         let aliases = "- targets: [&a \(String(repeating: "x", count: 1 << 20)), \(String(repeating: "*a,", count: 1_900))]"
-        #expect(try read(aliases).mistakes.first?.contains("with its aliases, exceeds") == true)
+        #expect(try read(aliases).errors.first?.contains("with its aliases, exceeds") == true)
         for (count, limit) in [(100_001, "100000 entries"), (300_000, "200000 list entries")] {
-            #expect(try read("- targets: [\(String(repeating: "a,", count: count))]").mistakes.first?.contains(limit) == true)
+            #expect(try read("- targets: [\(String(repeating: "a,", count: count))]").errors.first?.contains(limit) == true)
         }
     }
 }

@@ -13,7 +13,7 @@ import Testing
         ("quorum_: a", "known are "), ("quorum_jsn: body.ok", "did you mean quorum_json?"),
     ])
     func aSettingThatDoesNotExistIsAnError(label: String, words: String) throws {
-        let errors: [String] = try group(label).mistakes
+        let errors: [String] = try group(label).errors
         #expect(errors.map { $0.hasPrefix("a.yml:1:") && $0.contains(words) } == [true], "\(errors)")
     }
 

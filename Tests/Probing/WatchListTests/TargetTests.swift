@@ -27,7 +27,7 @@ import Testing
                 Target(name: "10.0.0.7:9100", address: "10.0.0.7:9100"),
                 Target(name: "db1:5432", address: "db1:5432", labels: labels),
                 Target(name: "db2:5432", address: "db2:5432", labels: labels),
-            ], warnings: [], mistakes: [])
+            ], warnings: [], errors: [])
         #expect(try read(yaml) == expected)
         #expect(try read(json, as: "a.json") == expected)
         #expect(try read(json, as: "a.yaml") == expected)
@@ -54,7 +54,7 @@ import Testing
     func aLabelChoosesTheProbe(labels: String, probe: Target.Probe, address: String) throws {
         let block = labels.hasPrefix("{") ? labels : "{\(labels)}"
         let reading = try read("- targets: ['db1:5432']\n  labels: \(block)")
-        #expect(reading == Reading(targets: [Target(name: "db1:5432", address: address, probe: probe)], warnings: [], mistakes: []))
+        #expect(reading == Reading(targets: [Target(name: "db1:5432", address: address, probe: probe)], warnings: [], errors: []))
     }
 
     @Test func aURLCanBeProbedInOtherWaysToo() throws {
@@ -69,7 +69,7 @@ import Testing
     func anUnknownModuleIsAnErrorWithoutAModuleFile(label: String, name: String) throws {
         let file: String = "- targets: [a]\n  labels: {\(label): \(name)}"
         #expect(
-            try read(file).mistakes == [
+            try read(file).errors == [
                 "a.yml:2:12: \(label) \"\(name)\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
                     + "tls_connect, postgres_ping, mysql_ping, redis_ping, or a module of --probe.config-file"
             ])
@@ -87,7 +87,7 @@ import Testing
             ])
         // This value would not be published, so it can only be meant as a probe.
         try folder.write("- targets: [a]\n  labels: {module: http_post_2xx}", to: "a.yml")
-        #expect(throws: WatchMistakes.self) { try files.read() }
+        #expect(throws: WatchListErrors.self) { try files.read() }
     }
 
     @Test(arguments: [
@@ -104,7 +104,7 @@ import Testing
     func thisIsNoTarget(written: String, found: String) throws {
         let reading = try read("- targets:\n  - ok:1\n  - '\(written)'")
         #expect(reading.targets.isEmpty)
-        #expect(reading.mistakes.count == 1)
-        #expect(reading.mistakes.first?.hasPrefix("a.yml:3:5: \"\(written)\" \(found)") == true, "\(reading.mistakes)")
+        #expect(reading.errors.count == 1)
+        #expect(reading.errors.first?.hasPrefix("a.yml:3:5: \"\(written)\" \(found)") == true, "\(reading.errors)")
     }
 }

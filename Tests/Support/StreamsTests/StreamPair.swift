@@ -68,13 +68,13 @@ final class StreamPair {
 /// Mutual TLS under a new CA.
 func securities() throws -> (client: ByteStream.Security, server: ByteStream.Security) {
     let now = Int64(time(nil))
-    let authority = try CertificateAuthority(cluster: "lab", days: 2, now: now)
-    let member = try authority.issueMember("a", hosts: [], days: 1, now: now)
+    let ca = try CertificateAuthority(cluster: "lab", days: 2, now: now)
+    let member = try ca.issueMember("a", hosts: [], days: 1, now: now)
     let contexts = try [TLSSettings(role: .client), TLSSettings(role: .server)].map { settings in
         var settings = settings
         settings.chain = Array(member.certificate.utf8)
         settings.key = Array(member.key.utf8)
-        settings.authorities = Array(authority.issued.certificate.utf8)
+        settings.certificateAuthorities = Array(ca.issued.certificate.utf8)
         settings.peerCertificates = .verified
         return try TLSContext(settings)
     }

@@ -16,7 +16,7 @@ import Testing
         }
         try expect(.noCertificate) { $0.chain = [] }
         try expect(.noCertificate) { $0.chain = Array((own.certificate + own.certificate.prefix(200)).utf8) }
-        try expect(.noAuthority) { $0.authorities = $0.key }
+        try expect(.noCA) { $0.certificateAuthorities = $0.key }
         try expect(.unusableKey) { $0 = try Identity("locked", flags: "-passout pass:secret").settings(.server) }
         for type in [Identity.p256, "rsa:1024"] { try expect(.foreignKey) { $0.key = try Array(Identity("other", key: type).key.utf8) } }
         try expect(.refused("TLS_RSA_WITH_NULL_SHA is not supported")) { $0.cipherSuites = ["TLS_RSA_WITH_NULL_SHA"] }

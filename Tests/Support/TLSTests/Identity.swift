@@ -28,10 +28,10 @@ struct Identity {
 
     var der: [UInt8] { get throws { try #require(CertificateDescription.all(in: certificate).first).der } }
 
-    func settings(_ role: TLSSettings.Role, trusting authority: Identity? = nil) -> TLSSettings {
+    func settings(_ role: TLSSettings.Role, trusting ca: Identity? = nil) -> TLSSettings {
         var settings: TLSSettings = TLSSettings(role: role)
         (settings.chain, settings.key) = (Array(certificate.utf8), Array(key.utf8))
-        (settings.authorities, settings.peerCertificates) = (Array((authority ?? self).certificate.utf8), .verified)
+        (settings.certificateAuthorities, settings.peerCertificates) = (Array((ca ?? self).certificate.utf8), .verified)
         return settings
     }
 }

@@ -3,7 +3,7 @@ import Testing
 @testable import MetricsServer
 
 @Suite struct ConnectionStateTests {
-    private let limits = ConnectionState.Limits(request: 10, stall: 30, answer: 60, idle: 300, linger: 2)
+    private let limits = ConnectionState.Limits(request: 10, stall: 30, responseTime: 60, idle: 300, linger: 2)
 
     @Test func `a mute connection is cut off after the request's limit`() {
         var state = ConnectionState(limits: limits, now: 0)
@@ -26,8 +26,8 @@ import Testing
     @Test func `idle time counts from the last response`() {
         var state = ConnectionState(limits: limits, now: 0)
         state.requestEnded()
-        state.answerBegan(now: 50)
-        state.answerEnded(closes: false, now: 55)
+        state.responseBegan(now: 50)
+        state.responseEnded(closes: false, now: 55)
         #expect(state.check(unsent: 0, now: 354) == nil)
         #expect(state.check(unsent: 0, now: 355) == .idle)
         state.bytesArrived(now: 356)
@@ -38,19 +38,19 @@ import Testing
     @Test func `a response must move, and must end`() {
         var state = ConnectionState(limits: limits, now: 0)
         state.requestEnded()
-        state.answerBegan(now: 0)
+        state.responseBegan(now: 0)
         #expect(state.check(unsent: 100, now: 1) == nil)
         #expect(state.check(unsent: 100, now: 30) == nil)
-        #expect(state.check(unsent: 100, now: 31) == .stalledAnswer)
+        #expect(state.check(unsent: 100, now: 31) == .stalledResponse)
         #expect(state.check(unsent: 99, now: 32) == nil)
-        #expect(state.check(unsent: 98, now: 60) == .slowAnswer)
+        #expect(state.check(unsent: 98, now: 60) == .slowResponse)
     }
 
     @Test func `a client that does not close is waited for shortly`() {
         var state = ConnectionState(limits: limits, now: 0)
         state.requestEnded()
-        state.answerBegan(now: 0)
-        state.answerEnded(closes: true, now: 1)
+        state.responseBegan(now: 0)
+        state.responseEnded(closes: true, now: 1)
         #expect(state.check(unsent: 0, now: 2) == nil)
         #expect(state.check(unsent: 0, now: 3) == .lingering)
     }
@@ -61,11 +61,11 @@ import Testing
         #expect(state.idleSince == 1)
         state.requestEnded()
         #expect(state.idleSince == nil)
-        state.answerBegan(now: 6)
+        state.responseBegan(now: 6)
         #expect(state.idleSince == 6)
-        state.answerMoved(now: 7)
+        state.responseMoved(now: 7)
         #expect(state.idleSince == 7)
-        state.answerEnded(closes: false, now: 8)
+        state.responseEnded(closes: false, now: 8)
         state.bytesArrived(now: 9)
         #expect(state.idleSince == 8)
     }

@@ -31,7 +31,7 @@ struct ExampleCluster {
             }, members: members)
         record = EventsDocument(events: [])
         view = ViewDocument(cluster: cluster, leader: leader, term: 12, index: 184_523, roundAt: nil, members: [], links: [])
-        view.isProven = false
+        view.isConfirmed = false
         view.isStale = false
         view.ageSeconds = 0.4
         view.roundAt = timestamp(secondsAgo: 0.4)

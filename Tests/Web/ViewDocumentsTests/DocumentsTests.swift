@@ -82,7 +82,7 @@ import Testing
         #expect(sample.raft == .init(term: 11, electionsStarted: 4, electionsWon: 3, appliedIndex: 49))
         #expect(view.cluster == .init(name: "test", id: ClusterID(high: 1, low: 2).description))
         #expect(view.leader == .init(member: "a", id: "7", webURL: "http://a.example:1") && view.roundAt == Timestamp(milliseconds: 5_000))
-        #expect(view.isProven == nil && view.ageSeconds == nil && view.isStale == nil)
+        #expect(view.isConfirmed == nil && view.ageSeconds == nil && view.isStale == nil)
         let c = view.members[2]
         #expect(c.role == "learner" && c.address == "c:1" && c.webURL == "http://c:2" && c.id == "1")
         #expect(c.state == "unknown" && c.isUp == nil && c.sample == nil, "nothing is known of it yet")
@@ -137,7 +137,7 @@ import Testing
     @Test func aRefusalSaysWhyAndNamesTheLeader() {
         var snapshot = snapshot()
         for (failure, words) in [
-            (ProofFailure.notLeader, "does not lead"), (.leadershipLost, "stopped leading"), (.noRound, "no health round"),
+            (LeadershipCheckFailure.notLeader, "does not lead"), (.leadershipLost, "stopped leading"), (.noRound, "no health round"),
             (.stale, "too old"), (.timeout, "no majority responded"),
         ] {
             let error = documents.error(failure, snapshot)
@@ -196,7 +196,7 @@ import Testing
         snapshot.lastRoundAt = MonotonicInstant(nanoseconds: arrived * 1_000_000_000)
         let moment = Moment(monotonic: MonotonicInstant(nanoseconds: now * 1_000_000_000), wall: WallTime(milliseconds: (now + 1) * 1_000))
         let view = documents.replicatedView(snapshot, at: moment)
-        #expect(view.ageSeconds == age && view.isStale == isStale && view.isProven == false)
+        #expect(view.ageSeconds == age && view.isStale == isStale && view.isConfirmed == false)
         #expect(documents.freshness.isStarting(snapshot, at: moment) == !caughtUp)
     }
 }

@@ -109,8 +109,8 @@ import Testing
         (expected.group, expected.isFolded, expected.limit) = ("rack", true, TargetList.maximumTargets)
         let text = "state=up,down,unknown&state=maintenance,flapping&search=db&search=r1&label=rack:r1&label=job:db&group=rack&fold=true"
         #expect(try question(text + "&limit=20000") == expected)
-        #expect(throws: TargetsQuestion.Mistake.self) { try question("limit=20001") }
-        #expect(throws: TargetsQuestion.Mistake.self) { try question("label=:x") }
+        #expect(throws: TargetsQuestion.RequestError.self) { try question("limit=20001") }
+        #expect(throws: TargetsQuestion.RequestError.self) { try question("label=:x") }
     }
 
     @Test(arguments: [
@@ -118,7 +118,7 @@ import Testing
         ("limit=x", "limit is \"x\""),
     ])
     func aMistakeInAQuestionIsNamed(text: String, message: String) throws {
-        #expect { try question(text) } throws: { ($0 as? TargetsQuestion.Mistake)?.text.hasPrefix(message) ?? false }
+        #expect { try question(text) } throws: { ($0 as? TargetsQuestion.RequestError)?.text.hasPrefix(message) ?? false }
     }
 
     @Test(arguments: [

@@ -67,6 +67,6 @@ import Testing
     }
 
     @Test func `days and a length exclude each other`() {
-        #expect(throws: TargetsQuestion.Mistake.self) { try report(["month": "2026-11", "for": "7d"]) }
+        #expect(throws: TargetsQuestion.RequestError.self) { try report(["month": "2026-11", "for": "7d"]) }
     }
 }

@@ -81,12 +81,12 @@ import Testing
 
         for broken in ["basic_auth_users:\n  alice: other", "tls_server_config:\n  cert: a\n  key: b", "nonsense"] {
             try write(broken)
-            #expect(throws: ConfigurationMistakes.self) { try security.reload() }
+            #expect(throws: ConfigurationErrors.self) { try security.reload() }
             #expect(await admission("alice:other", security) == .granted)
         }
         // A full disk or an editor may have emptied the file: the port does not open.
         try write("")
-        let mistakes = try #require(throws: ConfigurationMistakes.self) { try security.reload() }
+        let mistakes = try #require(throws: ConfigurationErrors.self) { try security.reload() }
         #expect(mistakes.lines == ["\(path): it has no passwords any more; turning them off needs a restart"])
         #expect(await security.admission(authorization: nil, host: "h") == .denied)
     }

@@ -17,7 +17,7 @@ struct AlertService: Service {
     private let driver: NodeDriver
     private let documents: Documents
     private let watcher: TargetWatcher
-    private let proofBudget: Duration
+    private let leadershipCheckBudget: Duration
     private let prefersStoredHost: Bool
     private let container: String?
 
@@ -29,7 +29,7 @@ struct AlertService: Service {
         let settings: NodeConfiguration.Alerts = configuration.alerts
         guard !settings.alertmanagers.isEmpty else { return nil }
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
-        (self.watcher, proofBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
+        (self.watcher, leadershipCheckBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
         prefersStoredHost = configuration.web.prefersStoredHost
         container = configuration.setup.container
         board = DeliveryBoard(urls: settings.alertmanagers)
@@ -66,7 +66,7 @@ struct AlertService: Service {
     private func lead() async {
         let emptied: [NodeID] = await driver.emptiedMembers
         let startedAt: MonotonicInstant = SystemClock.moment().monotonic
-        guard case .proven(let snapshot) = await driver.prove(within: proofBudget) else { return }
+        guard case .confirmed(let snapshot) = await driver.checkLeadership(within: leadershipCheckBudget) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
         let titles: [String] = documents.titleCache.titles(of: snapshot.view.targetSet).all
         let probes: OwnProbes.Lookup = watcher.ownProbes

@@ -46,14 +46,14 @@ extension Exporter {
     /// - Throws: the errors in the configuration and in the target lists, so that the user can correct both at once.
     public static func readToCheck(
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system
-    ) throws(ConfigurationMistakes) -> NodeConfiguration {
-        do throws(ConfigurationMistakes) {
+    ) throws(ConfigurationErrors) -> NodeConfiguration {
+        do throws(ConfigurationErrors) {
             return try NodeConfiguration.load(arguments: arguments, environment: environment, files: files)
         } catch {
             let lists: FileCheck = FileCheck(
                 NodeConfiguration.watchFiles(arguments: arguments, environment: environment),
                 moduleFile: NodeConfiguration.moduleFile(arguments: arguments, environment: environment))
-            throw ConfigurationMistakes(lines: error.lines + lists.errors)
+            throw ConfigurationErrors(lines: error.lines + lists.errors)
         }
     }
 
@@ -66,9 +66,9 @@ extension Exporter {
         var files: FileCheck = FileCheck([], moduleFile: nil)
         func checkFiles(_ configuration: NodeConfiguration) throws {
             files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
-            guard files.errors.isEmpty else { throw ConfigurationMistakes(lines: files.errors) }
+            guard files.errors.isEmpty else { throw ConfigurationErrors(lines: files.errors) }
         }
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             try checkSystem()
             try run([{ store = try checkStore($0) }, checkFiles] + checksOfEachStart, configuration)
         } catch {
@@ -109,7 +109,7 @@ extension Exporter {
     }
 
     /// Reads the module file, and returns the `ListModules` with which the node would resolve module names in its target lists.
-    public static func listModules(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) -> ListModules {
+    public static func listModules(_ configuration: NodeConfiguration) throws(ConfigurationErrors) -> ListModules {
         ListModules(definedInFile: try ModuleSet(checking: configuration.moduleFile).definedNames)
     }
 
@@ -142,7 +142,7 @@ extension Exporter {
     }
 
     /// The checks that a node runs at startup, before it creates any file. The store is checked later, when the node opens it.
-    static func checkAtStart(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) {
+    static func checkAtStart(_ configuration: NodeConfiguration) throws(ConfigurationErrors) {
         let files: [(NodeConfiguration) throws -> Void] = [
             { _ = try ModuleSet(checking: $0.moduleFile) }, { _ = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
         ]
@@ -158,25 +158,25 @@ extension Exporter {
 
     private static func run(
         _ checks: [(NodeConfiguration) throws -> Void], _ configuration: NodeConfiguration
-    ) throws(ConfigurationMistakes) {
-        let mistakes = checks.flatMap { check in
+    ) throws(ConfigurationErrors) {
+        let errors = checks.flatMap { check in
             do {
                 try check(configuration)
                 return [String]()
-            } catch let mistakes as ConfigurationMistakes {
-                return mistakes.lines
+            } catch let invalid as ConfigurationErrors {
+                return invalid.lines
             } catch {
                 return ["\(error)"]
             }
         }
-        guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes + configuration.missingFiles) }
+        guard errors.isEmpty else { throw ConfigurationErrors(lines: errors + configuration.missingFiles) }
     }
 
     /// Throws if /proc is not mounted, as in a plain chroot.
     /// The threading library reads the threads' states there, and terminates the process if it cannot.
-    public static func checkSystem() throws(ConfigurationMistakes) {
+    public static func checkSystem() throws(ConfigurationErrors) {
         guard unsafe access("/proc/self/task", R_OK) == 0 else {
-            throw ConfigurationMistakes(lines: ["/proc is not mounted, and a node needs it. Mount it first: mount -t proc proc /proc"])
+            throw ConfigurationErrors(lines: ["/proc is not mounted, and a node needs it. Mount it first: mount -t proc proc /proc"])
         }
     }
 
@@ -197,7 +197,7 @@ extension Exporter {
 
     /// Throws unless this machine has the listen addresses. The check binds a UDP socket to a free port, so nobody can connect to it.
     private static func checkAddresses(_ configuration: NodeConfiguration) throws {
-        let mistakes = listenAddresses(configuration).filter { !$0.isWildcard }.compactMap { address in
+        let errors = listenAddresses(configuration).filter { !$0.isWildcard }.compactMap { address in
             do {
                 try bindOnce(to: address.host)
                 return String?.none
@@ -205,7 +205,7 @@ extension Exporter {
                 return "\(MetricsServerError(listeningOn: address.description, failed: error))"
             }
         }
-        guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes) }
+        guard errors.isEmpty else { throw ConfigurationErrors(lines: errors) }
     }
 
     /// Throws if a host name leads to the address and port of another listener. The configuration has only compared them as written.
@@ -220,7 +220,7 @@ extension Exporter {
         }
         for (index, address) in resolved.enumerated() {
             guard let earlier = resolved[..<index].firstIndex(where: address.overlaps) else { continue }
-            throw ConfigurationMistakes(lines: ["\(written[earlier]) and \(written[index]) are the same port; allowed: different ports"])
+            throw ConfigurationErrors(lines: ["\(written[earlier]) and \(written[index]) are the same port; allowed: different ports"])
         }
     }
 

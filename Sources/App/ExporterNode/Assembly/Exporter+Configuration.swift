@@ -49,7 +49,7 @@ extension Exporter {
         let cluster = configuration.cluster
         let security: TransportSecurity =
             if let tls = cluster.tls {
-                .mutualTLS(.init(certificate: tls.certificatePath, key: tls.keyPath, authority: tls.authorityPath))
+                .mutualTLS(.init(certificate: tls.certificatePath, key: tls.keyPath, ca: tls.caPath))
             } else {
                 .plaintext(beyondLoopback: cluster.allowsPlaintext)
             }
@@ -75,7 +75,7 @@ extension Exporter {
         probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses
         if let events {
             probing.causeChanged = { events.add($1, of: $0.name) }
-            probing.wayChanged = { events.add($2, of: $0.name, by: $1) }
+            probing.alternativeChanged = { events.add($2, of: $0.name, by: $1) }
         }
         return probing
     }

@@ -17,7 +17,7 @@ extension Exporter {
             if case .membership(let membership) = entry.content { membership.members.count == 1 } else { true }
         }
         guard recovered.entries.first?.index.rawValue == 1, wasAlwaysAlone else { return }
-        throw ConfigurationMistakes(lines: [
+        throw ConfigurationErrors(lines: [
             """
             --cluster.initial-members: \(cluster.member) has been a cluster of its own since its first start, and cannot become a member \
             of another one with its old data. \(growthAdvice(cluster))
@@ -39,7 +39,7 @@ extension Exporter {
     static func startingPoint(
         _ recovered: RecoveredStore, _ cluster: NodeConfiguration.Cluster, own: Membership.Member, logger: Logger
     ) -> StartingPoint {
-        guard let clusterID = recovered.clusterID else { return cluster.initialMembers.isEmpty ? .joining : .founding }
+        guard let clusterID = recovered.clusterID else { return cluster.initialMembers.isEmpty ? .joining : .bootstrapping }
         let names = recovered.membership?.members.map(\.name).sorted().joined(separator: ", ") ?? "unknown members"
         logger.info("returns to the cluster of \(names)", metadata: ["cluster_id": "\(clusterID)"])
         if recovered.membership?.members.count == 1, cluster.initialMembers.count > 1 {
@@ -55,11 +55,11 @@ extension Exporter {
     }
 
     enum StartingPoint {
-        case founding, joining, member
+        case bootstrapping, joining, member
 
         func start(_ cluster: NodeConfiguration.Cluster) -> NodeSettings.Start {
             switch self {
-            case .founding: .founding(initialNames: initialNames(cluster), mayJoin: !cluster.joinAddresses.isEmpty)
+            case .bootstrapping: .bootstrapping(initialNames: initialNames(cluster), mayJoin: !cluster.joinAddresses.isEmpty)
             case .joining: .joining
             case .member: .member
             }
@@ -68,10 +68,10 @@ extension Exporter {
         /// The endpoints to dial before a membership is known.
         func peers(_ cluster: NodeConfiguration.Cluster) -> [PeerEndpoint] {
             guard self != .member else { return [] }
-            let founders = cluster.initialMembers.filter { $0.name != cluster.member }
+            let bootstrapMembers = cluster.initialMembers.filter { $0.name != cluster.member }
             // `--cluster.join` and `--cluster.initial-members` may name the same nodes.
             let others = cluster.joinAddresses.filter { address in !cluster.initialMembers.contains { $0.address == address } }
-            return founders.map { PeerEndpoint(name: $0.name, address: $0.address.description) }
+            return bootstrapMembers.map { PeerEndpoint(name: $0.name, address: $0.address.description) }
                 + others.map { PeerEndpoint(name: nil, address: $0.description) }
         }
     }

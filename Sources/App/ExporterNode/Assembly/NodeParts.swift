@@ -71,7 +71,7 @@ struct NodeParts {
             setup: setup, findings: findings)
         webRoutes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,
-            telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
+            telemetryPath: configuration.web.telemetryPath, leadershipCheckBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency, polledSources: configuration.prometheus.servers,
             silences: silences?.board, holds: configuration.holds)
         thresholds = try ThresholdCheck(configuration)

@@ -64,7 +64,7 @@ struct NodePorts {
                     metadata: ["listen": "\(addresses.map(\.description).joined(separator: ","))"])
                 count.opened()
             },
-            onRequest: { [telemetry = parts.facts.telemetry] in telemetry.requestAnswered($0) })
+            onRequest: { [telemetry = parts.facts.telemetry] in telemetry.requestServed($0) })
     }
 
     func adminServer() throws -> MetricsServer {

@@ -10,14 +10,14 @@ struct Askers {
     var isEmpty: Bool { waiting.isEmpty }
 
     enum Asker {
-        case proof(CheckedContinuation<ProofOutcome, Never>)
+        case leadershipCheck(CheckedContinuation<LeadershipCheckOutcome, Never>)
         case command(CheckedContinuation<OperatorOutcome, Never>)
         case lookup(CheckedContinuation<NodeLookup.Outcome, Never>)
         case stop(CheckedContinuation<Void, Never>)
     }
 
-    enum Answer {
-        case proof(ProofOutcome)
+    enum Response {
+        case leadershipCheck(LeadershipCheckOutcome)
         case command(OperatorOutcome)
         case lookup(NodeLookup.Outcome)
         case stopped
@@ -32,11 +32,11 @@ struct Askers {
     }
 
     /// Resumes the task with this ticket, unless it has been resumed already.
-    mutating func answer(_ ticket: UInt64, _ answer: Answer) {
+    mutating func respond(_ ticket: UInt64, _ response: Response) {
         guard let asker = waiting.removeValue(forKey: ticket) else { return }
-        switch (asker, answer) {
-        case (.proof(let continuation), .proof(let outcome)): continuation.resume(returning: outcome)
-        case (.proof(let continuation), _): continuation.resume(returning: .failed(.leadershipLost))
+        switch (asker, response) {
+        case (.leadershipCheck(let continuation), .leadershipCheck(let outcome)): continuation.resume(returning: outcome)
+        case (.leadershipCheck(let continuation), _): continuation.resume(returning: .failed(.leadershipLost))
         case (.command(let continuation), .command(let outcome)): continuation.resume(returning: outcome)
         case (.command(let continuation), _): continuation.resume(returning: .unknown(OperatorWords.leaderLost))
         case (.lookup(let continuation), .lookup(let outcome)): continuation.resume(returning: outcome)
@@ -45,16 +45,16 @@ struct Askers {
         }
     }
 
-    mutating func answerStops() {
+    mutating func respondToStops() {
         for (ticket, asker) in waiting {
-            if case .stop = asker { answer(ticket, .stopped) }
+            if case .stop = asker { respond(ticket, .stopped) }
         }
     }
 
-    mutating func answerAll() { for ticket in waiting.keys.sorted() { answer(ticket, .none) } }
+    mutating func respondToAll() { for ticket in waiting.keys.sorted() { respond(ticket, .none) } }
 
     mutating func close() {
         isClosed = true
-        answerAll()
+        respondToAll()
     }
 }

@@ -47,7 +47,7 @@ extension NodeDriver {
             return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore, unreached: unreached)
         }
         switch node.waiting {
-        case .founding(let bootstrap): return waiting.founding(bootstrap, others: node.firstPeers)
+        case .bootstrapping(let bootstrap): return waiting.bootstrapping(bootstrap, others: node.firstPeers)
         case .joining(let refusal): return waiting.joining(through: node.firstPeers, refusal: refusal)
         case nil: return []
         }

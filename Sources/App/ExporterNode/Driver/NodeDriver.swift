@@ -79,10 +79,10 @@ actor NodeDriver {
     }
 
     /// Runs a leadership check (ReadIndex), with `budget` as its timeout.
-    func prove(within budget: Duration) async -> ProofOutcome {
+    func checkLeadership(within budget: Duration) async -> LeadershipCheckOutcome {
         await withCheckedContinuation { continuation in
-            let ticket = askers.add(.proof(continuation))
-            perform(.proofRequested(ticket: ticket, within: budget))
+            let ticket = askers.add(.leadershipCheck(continuation))
+            perform(.leadershipCheckRequested(ticket: ticket, within: budget))
         }
     }
 
@@ -111,7 +111,7 @@ actor NodeDriver {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.stop(continuation))
             executor.loop.schedule(after: budget) {
-                self.assumeIsolated { $0.askers.answer(ticket, .stopped) }
+                self.assumeIsolated { $0.askers.respond(ticket, .stopped) }
             }
             perform(.stopping)
         }
@@ -132,7 +132,7 @@ actor NodeDriver {
 
     func perform(_ input: NodeInput) {
         if let duration = sleep.takeNew() { perform(.slept(duration)) }
-        guard !askers.isClosed else { return askers.answerAll() }
+        guard !askers.isClosed else { return askers.respondToAll() }
         let moment = SystemClock.moment()
         node.begin(input, at: moment)
         finishSteps(at: moment)
@@ -165,10 +165,10 @@ actor NodeDriver {
             case .send(let frame, let peer): transport?.send(frame, to: peer)
             case .watch(let order): watcher?.watch(order)
             case .requestProbes(let requests): watcher?.ask(requests)
-            case .answerProof(let ticket, let outcome): askers.answer(ticket, .proof(outcome))
-            case .answerCommand(let ticket, let outcome): askers.answer(ticket, .command(outcome))
-            case .answerLookup(let ticket, let outcome): askers.answer(ticket, .lookup(outcome))
-            case .stopAnnounced: askers.answerStops()
+            case .respondToLeadershipCheck(let ticket, let outcome): askers.respond(ticket, .leadershipCheck(outcome))
+            case .respondToCommand(let ticket, let outcome): askers.respond(ticket, .command(outcome))
+            case .respondToLookup(let ticket, let outcome): askers.respond(ticket, .lookup(outcome))
+            case .stopAnnounced: askers.respondToStops()
             case .publish(let snapshot):
                 logCatchingUp(snapshot)
                 logPlans(snapshot)

@@ -14,7 +14,7 @@ final class EventInbox: Sendable {
 
     struct Content {
         var events: [RecordedEvent] = []
-        var probes: [(target: String, way: FallbackSurvey.Way?, result: ProbeResult)] = []
+        var probes: [(target: String, alternative: FallbackSurvey.Alternative?, result: ProbeResult)] = []
         var steps: [Step] = []
         var dropped: Int = 0
     }
@@ -43,8 +43,10 @@ final class EventInbox: Sendable {
     }
 
     /// Adds the result of a probe whose cause differs from the previous probe's.
-    func add(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way? = nil) {
-        state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append((target, way, result)) } else { $0.dropped += 1 } }
+    func add(_ result: ProbeResult, of target: String, by alternative: FallbackSurvey.Alternative? = nil) {
+        state.withLock {
+            if $0.probes.count < Self.maximumItems { $0.probes.append((target, alternative, result)) } else { $0.dropped += 1 }
+        }
     }
 
     func add(_ new: ReplicaSnapshot, after old: ReplicaSnapshot) {

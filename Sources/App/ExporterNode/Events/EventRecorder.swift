@@ -79,7 +79,7 @@ actor EventRecorder: Service {
     private func collect() {
         guard applied != nil else { return }
         let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
-        var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.way) } + content.events
+        var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.alternative) } + content.events
         for step in content.steps {
             events += applied?.events(of: step) ?? []
             events += missing.events(of: step.snapshot, standing: documents.standing(step.snapshot, at: SystemClock.moment()), at: step.at)

@@ -36,13 +36,13 @@ extension RecordedEvent {
 
     /// Creates the event for a probe's result.
     ///
-    /// - Parameter way: the alternative that an extra probe has tested: another address of the target, or gzip compression.
+    /// - Parameter alternative: the alternative that an extra probe has tested: another address of the target, or gzip compression.
     ///   Nil for a regular probe, which counts towards the verdict.
-    init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
+    init(_ result: ProbeResult, of target: String, by alternative: FallbackSurvey.Alternative?) {
         self.init(result, of: target)
-        guard let way else { return }
+        guard let alternative else { return }
         let probe: RecordedEvent = self
-        let name: String = way.hop.map { "address \($0.words)" } ?? "gzip"
+        let name: String = alternative.hop.map { "address \($0.words)" } ?? "gzip"
         self = RecordedEvent(
             result.isSuccess ? .addressSucceeded : .addressFailed, of: [target],
             result.isSuccess ? "\(name) works again" : "\(name) fails: \(probe.summary)", fields: probe.fields, at: probe.at)

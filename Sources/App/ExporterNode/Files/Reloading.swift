@@ -18,10 +18,10 @@ struct ReloadStep: Sendable {
 /// Reads the configuration again, on SIGHUP and on `POST /-/reload`.
 ///
 /// The log level changes at once, and every step runs. Other settings need a restart, and the log names those that changed. When the
-/// configuration has mistakes, nothing changes.
+/// configuration has errors, nothing changes.
 final class Reloader: Sendable {
     private let running: NodeConfiguration
-    private let read: @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration
+    private let read: @Sendable () throws(ConfigurationErrors) -> NodeConfiguration
     private let steps: Mutex<[ReloadStep]>
     private let log: NodeLog
     private let logger: Logger
@@ -46,7 +46,7 @@ final class Reloader: Sendable {
     ///   - startedAt: when that configuration was read.
     ///   - timeout: how long a caller waits for the result of a reload.
     init(
-        running: NodeConfiguration, read: @escaping @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration,
+        running: NodeConfiguration, read: @escaping @Sendable () throws(ConfigurationErrors) -> NodeConfiguration,
         steps: [ReloadStep] = [], log: NodeLog, startedAt: WallTime, timeout: Duration = .seconds(5)
     ) {
         self.timeout = timeout

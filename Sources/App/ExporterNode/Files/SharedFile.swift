@@ -20,14 +20,14 @@ protocol SharedContent: Sendable {
     var counts: Logger.Metadata { get }
     var sharedDigest: UInt64? { get }
 
-    init(reading file: OptionFile) throws(ConfigurationMistakes)
+    init(reading file: OptionFile) throws(ConfigurationErrors)
 
     static func digest(in sample: HealthSample) -> UInt64?
 }
 
 extension SharedContent {
     /// Reads a file once, for a command.
-    init(path: String) throws(ConfigurationMistakes) {
+    init(path: String) throws(ConfigurationErrors) {
         try self.init(reading: OptionFile(path: path, environment: ProcessInfo.processInfo.environment))
     }
 }
@@ -80,7 +80,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     }
 
     /// Reads the files now. Waits for the disk.
-    func reload() throws(ConfigurationMistakes) {
+    func reload() throws(ConfigurationErrors) {
         if let errors = stamps.withLock({ read(&$0.read) }) { throw errors }
     }
 
@@ -94,11 +94,11 @@ final class SharedFile<Content: SharedContent>: Sendable {
         }
     }
 
-    private func read(_ stamps: inout [FileStamp]) -> ConfigurationMistakes? {
+    private func read(_ stamps: inout [FileStamp]) -> ConfigurationErrors? {
         guard let path else { return nil }
         let file: OptionFile = OptionFile(path: path, environment: ProcessInfo.processInfo.environment)
         defer { stamps = file.stamps }
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             let content: Content = try Content(reading: file)
             state.withLock { $0 = (content, [], $0.readings + 1) }
             changed(content)

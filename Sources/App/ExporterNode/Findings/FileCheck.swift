@@ -24,7 +24,7 @@ struct FileCheck {
             configuration.watch.files, moduleFile: configuration.moduleFile, thresholds: thresholds,
             imports: !configuration.prometheus.servers.isEmpty)
         guard let path = configuration.maintenanceFile else { return }
-        do throws(ConfigurationMistakes) {
+        do throws(ConfigurationErrors) {
             let (windows, all): (WindowFile, [Target]?) = (
                 try WindowFile(path: path), configuration.prometheus.servers.isEmpty ? targets : nil
             )
@@ -40,7 +40,7 @@ struct FileCheck {
         do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, remarks: error.remarks)) }
         found.append(Finding(.advice, remarks: modules?.remarks ?? []))
         guard !files.isEmpty else { return }
-        do throws(WatchMistakes) {
+        do throws(WatchListErrors) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
             var checked: TargetModules? = modules.map { TargetModules($0) }
             let loaded: LoadedTargets = try WatchFiles(patterns: files, modules: names).read { checked?.ignoredChecks(of: $0) ?? [] }

@@ -75,7 +75,7 @@ extension WebRoutes {
         { request in
             do {
                 return try respond(request, TargetsQuestion(request.query))
-            } catch let error as TargetsQuestion.Mistake {
+            } catch let error as TargetsQuestion.RequestError {
                 return try badRequest(error.text)
             }
         }

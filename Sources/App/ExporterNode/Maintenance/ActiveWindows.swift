@@ -27,11 +27,11 @@ extension WindowFile: SharedContent {
     var counts: Logger.Metadata { ["windows": "\(windows.count)"] }
     var sharedDigest: UInt64? { digest }
 
-    init(reading file: OptionFile) throws(ConfigurationMistakes) {
+    init(reading file: OptionFile) throws(ConfigurationErrors) {
         do throws(OptionError) {
             self = try WindowFile(file, environment: ProcessInfo.processInfo.environment, at: SystemClock.wall())
         } catch {
-            throw ConfigurationMistakes([error.remark])
+            throw ConfigurationErrors([error.remark])
         }
     }
 

@@ -24,14 +24,14 @@ extension AdminRoutes {
         let outcome: OperatorOutcome = await end(subject, onlyPlans: onlyPlans, within: budget(of: request))
         switch (outcome, found) {
         case (.ended(_, let summary), .success(let chosen)) where !chosen.isPlural:
-            return try answer(outcome, done: Self.words(summary, chosen.name))
-        case (.ended(_, let summary), _): return try answer(outcome, done: Self.words(summary, "1 target"))
+            return try respond(outcome, done: Self.words(summary, chosen.name))
+        case (.ended(_, let summary), _): return try respond(outcome, done: Self.words(summary, "1 target"))
         case (.refused, .failure(let refusal)): return try refused(refusal)
         case (.refused(let reason, let code), .success(let chosen)):
             let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
             let whose: String = code == .noPlanWaiting ? " for \(meant)" : ""
-            return try answer(.refused(reason + whose + hint(about: chosen)), done: "")
-        case (.done, _), (.unavailable, _), (.unknown, _): return try answer(outcome, done: "")
+            return try respond(.refused(reason + whose + hint(about: chosen)), done: "")
+        case (.done, _), (.unavailable, _), (.unknown, _): return try respond(outcome, done: "")
         }
     }
 
@@ -101,7 +101,7 @@ extension AdminRoutes {
         guard case .labels(let labels) = next.subject else {
             return ". To cancel what is planned for \(name), give that name to 'maintenance off --planned'"
         }
-        let way: String = next.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
-        return ". To cancel what is planned for the \(Documents.title(of: labels)), \(way)"
+        let advice: String = next.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
+        return ". To cancel what is planned for the \(Documents.title(of: labels)), \(advice)"
     }
 }

@@ -21,7 +21,7 @@ extension AdminRoutes {
         }
         let wanted: (seconds: UInt64, reason: String)
         switch AdminRoutes.maintenance(seconds: request.queryValue("for"), reason: request.queryValue("reason")) {
-        case .failure(let mistake): return try refused(refusal(400, "bad_request", mistake.text))
+        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
         case .success(let found): wanted = found
         }
         let view = driver.snapshot.view
@@ -32,7 +32,7 @@ extension AdminRoutes {
         let end = view.end(of: maintenance).map { " until \(Timestamp(milliseconds: $0.milliseconds))" } ?? ""
         let note: String = note(onMaintaining: chosen, in: view).map { "; " + $0 } ?? ""
         let behind: String = Self.dependents(in: view, of: chosen.targetNames)
-        return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(behind)\(note)")
+        return try respond(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(behind)\(note)")
     }
 
     /// A clause for the response that says how many other targets depend on the named ones. Empty if none does.
@@ -110,7 +110,7 @@ extension AdminRoutes {
 
     private func servers(with labels: [(name: String, value: String)]) -> Result<[String], HTTPError> {
         let question: TargetsQuestion
-        do throws(TargetsQuestion.Mistake) {
+        do throws(TargetsQuestion.RequestError) {
             question = try TargetsQuestion(labels)
         } catch {
             return .failure(refusal(400, "bad_request", error.text))
@@ -123,21 +123,22 @@ extension AdminRoutes {
     }
 
     /// An error in a request, in one line.
-    struct Mistake: Error, Equatable {
+    struct RequestError: Error, Equatable {
         var text: String
     }
 
     /// Reads the length and the reason of a maintenance.
-    static func maintenance(seconds text: String?, reason: String?) -> Result<(seconds: UInt64, reason: String), Mistake> {
+    static func maintenance(seconds text: String?, reason: String?) -> Result<(seconds: UInt64, reason: String), RequestError> {
         guard let text, let seconds = UInt64(text), (1...maximumMaintenanceSeconds).contains(seconds) else {
-            return .failure(Mistake(text: "for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)"))
+            return .failure(
+                RequestError(text: "for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)"))
         }
         guard let reason = reason.map(Redaction.text)?.printable, reason.contains(where: { $0 != " " }) else {
-            return .failure(Mistake(text: "reason: missing; say what is done to the member"))
+            return .failure(RequestError(text: "reason: missing; say what is done to the member"))
         }
         let limit = Membership.Maintenance.maximumReasonBytes
         guard reason.utf8.count <= limit else {
-            return .failure(Mistake(text: "reason: \(reason.utf8.count) bytes are too long; allowed are \(limit)"))
+            return .failure(RequestError(text: "reason: \(reason.utf8.count) bytes are too long; allowed are \(limit)"))
         }
         return .success((seconds, reason))
     }

@@ -12,7 +12,7 @@ extension AdminRoutes {
     func planMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let wanted: (seconds: UInt64, reason: String)
         switch AdminRoutes.maintenance(seconds: request.queryValue("for"), reason: request.queryValue("reason")) {
-        case .failure(let mistake): return try refused(refusal(400, "bad_request", mistake.text))
+        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
         case .success(let found): wanted = found
         }
         let now: Int64 = SystemClock.wall().milliseconds
@@ -46,7 +46,7 @@ extension AdminRoutes {
         let some: String = "\(Words.number(count)) \(count == 1 ? "target has" : "targets have")"
         let matches: String = count > 0 ? "; \(some) these labels now" : "; warning: no target has these labels now"
         let suffix: String = (labels(of: request) == nil ? "" : matches) + Self.dependents(in: view, of: covered)
-        return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
+        return try respond(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
 
     /// The request's labels, sorted by name and without duplicates.

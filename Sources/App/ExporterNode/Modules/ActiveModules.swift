@@ -35,8 +35,8 @@ extension ModuleSet: SharedContent {
     var counts: Logger.Metadata { ["modules": "\(probers.count)"] }
     var sharedDigest: UInt64? { digest }
 
-    init(reading file: OptionFile) throws(ConfigurationMistakes) {
-        do throws(ModuleFileErrors) { self = try ModuleSet(file) } catch { throw ConfigurationMistakes(error.remarks) }
+    init(reading file: OptionFile) throws(ConfigurationErrors) {
+        do throws(ModuleFileErrors) { self = try ModuleSet(file) } catch { throw ConfigurationErrors(error.remarks) }
     }
 
     static func digest(in sample: HealthSample) -> UInt64? { sample.modulesDigest }
@@ -44,7 +44,7 @@ extension ModuleSet: SharedContent {
 
 extension ModuleSet {
     /// Reads a module file once, for a command.
-    init(checking path: String?) throws(ConfigurationMistakes) {
+    init(checking path: String?) throws(ConfigurationErrors) {
         if let path { self = try ModuleSet(path: path) } else { self = .builtIn }
     }
 }

@@ -89,7 +89,7 @@ struct ProbeRoute: Service {
         }
         let result = await request.cancellingOnHangUp { [target] in await probes.run(target, modules: modules) }
         guard result.obstacle == nil else { throw .init(status: 503, text: "This node cannot probe: \(result.detail)") }
-        if let problem = result.problem, !problem.isAnswer, problem != .invalidAddress, watcher.isIsolated {
+        if let problem = result.problem, !problem.isResponse, problem != .invalidAddress, watcher.isIsolated {
             throw .init(status: 503, text: "This node cannot probe: it reaches almost none of its targets. This probe: \(result.detail)")
         }
         return ProbeResponse(isUp: result.isSuccess, isVerdict: false, result: result, timeout: timeout)

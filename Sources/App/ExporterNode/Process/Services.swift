@@ -154,10 +154,10 @@ struct ReportedFailure: Error {
     init(_ error: any Error, _ logger: Logger) {
         switch error {
         case let reported as ReportedFailure: self = reported
-        case let mistakes as ConfigurationMistakes:
-            for line in mistakes.lines { logger.error("\(line)") }
-            exitStatus = ConfigurationMistakes.exitStatus
-            cause = mistakes
+        case let invalid as ConfigurationErrors:
+            for line in invalid.lines { logger.error("\(line)") }
+            exitStatus = ConfigurationErrors.exitStatus
+            cause = invalid
         default:
             logger.error("\(error)")
             cause = error

@@ -40,7 +40,7 @@ extension AdminRoutes {
         let asked: String = request.queryValue("text") ?? ""
         let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
         let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
-        return try answer(outcome, done: "the text is public now, at the top of the public page \(length)\(unseen)\(masked)")
+        return try respond(outcome, done: "the text is public now, at the top of the public page \(length)\(unseen)\(masked)")
     }
 
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {
@@ -49,7 +49,7 @@ extension AdminRoutes {
         guard id != nil || given == nil else { return try refused(refusal(400, "bad_request", "id: not a number")) }
         let command: TargetSetCommand = .notice(.end(id: id, deletes: deletes))
         let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
-        return try answer(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
+        return try respond(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
     }
 
     /// The validated text of the request's notice, on one line and with credentials masked.

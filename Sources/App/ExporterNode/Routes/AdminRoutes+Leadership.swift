@@ -17,6 +17,6 @@ extension AdminRoutes {
         let outcome: OperatorOutcome = await driver.request(.transferLeadership(target?.id), within: budget(of: request))
         let status: RaftStatus = driver.snapshot.status
         let winner: Membership.Member? = target ?? status.leader.flatMap { status.membership?.member($0) }
-        return try answer(outcome, done: "\(winner?.name ?? "another voter") leads")
+        return try respond(outcome, done: "\(winner?.name ?? "another voter") leads")
     }
 }

@@ -57,7 +57,7 @@ struct AdminRoutes: Sendable {
         case .failure(let refusal): return try refused(refusal)
         case .success(let newcomer):
             let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
-            return try answer(outcome, done: "\(name) is a learner")
+            return try respond(outcome, done: "\(name) is a learner")
         }
     }
 
@@ -93,7 +93,7 @@ struct AdminRoutes: Sendable {
             ? "If it was started with --cluster.join, it gets a vote by itself when it has caught up"
             : "To give it a vote when it has caught up: members promote \(name)"
         let role: String = joined?.role == .voter ? "a voter" : "a learner. \(next)"
-        return try answer(outcome, done: "\(old.name) is removed, \(name) at \(address) is \(role)")
+        return try respond(outcome, done: "\(old.name) is removed, \(name) at \(address) is \(role)")
     }
 
     private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?, for request: WebRequest) async -> Result<
@@ -146,7 +146,7 @@ struct AdminRoutes: Sendable {
         case .success(let found): member = found
         }
         let outcome = await driver.request(.changeMembership(change(member.id)), within: budget(of: request))
-        return try answer(outcome, done: "\(member.name) is \(effect)")
+        return try respond(outcome, done: "\(member.name) is \(effect)")
     }
 
     // MARK: Shared
@@ -180,7 +180,7 @@ struct AdminRoutes: Sendable {
     /// The timeout for a command. It is shorter than the client's timeout, so that the client still gets a response.
     func budget(of request: WebRequest) -> Duration { request.timeout(atMost: AdminRoutes.maximumBudget) }
 
-    func answer(_ outcome: OperatorOutcome, done: String, changes: TargetChangesDocument? = nil) throws -> WebResponse {
+    func respond(_ outcome: OperatorOutcome, done: String, changes: TargetChangesDocument? = nil) throws -> WebResponse {
         switch outcome {
         case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue, changes: changes))
         case .refused(let reason, _): try refused(refusal(409, "refused", reason))

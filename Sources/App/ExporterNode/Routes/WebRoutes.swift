@@ -24,7 +24,7 @@ struct WebRoutes: Sendable {
     let telemetry: NodeTelemetry
     let telemetryPath: String
     /// The longest that a scrape waits for a leadership check, even if its own timeout allows more.
-    let proofBudget: Duration
+    let leadershipCheckBudget: Duration
     let exportsLatency: Bool
     /// The values of `--watch.prometheus`.
     let polledSources: [String]
@@ -63,7 +63,7 @@ struct WebRoutes: Sendable {
 
     /// Serves the node's own metrics, and those of the view if the node has just passed a leadership check. The status is always 200.
     private func metrics(_ request: WebRequest) async throws -> WebResponse {
-        let outcome = await prove(request)
+        let outcome = await checkLeadership(request)
         let snapshot = picture(outcome)
         let view = viewFacts(outcome)
         let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
@@ -78,8 +78,8 @@ struct WebRoutes: Sendable {
 
     /// Serves only the view's metrics, or 503 if the leadership check fails.
     private func clusterMetrics(_ request: WebRequest) async throws -> WebResponse {
-        let outcome = await prove(request)
-        guard let view = viewFacts(outcome) else { return try unproven(outcome) }
+        let outcome = await checkLeadership(request)
+        guard let view = viewFacts(outcome) else { return try unconfirmed(outcome) }
         return try await scrape(node: nil, view: view, request)
     }
 
@@ -92,38 +92,38 @@ struct WebRoutes: Sendable {
         return response
     }
 
-    // MARK: Proofs
+    // MARK: Leadership checks
 
-    private func prove(_ request: WebRequest) async -> ProofOutcome {
+    private func checkLeadership(_ request: WebRequest) async -> LeadershipCheckOutcome {
         // Skip the check on a node that knows that it does not lead. A candidate runs the check, because it may lead in a moment.
         guard [.leader, .candidate].contains(driver.snapshot.status.role) else {
             countFailure(.notLeader)
             return .failed(.notLeader)
         }
         let began = ContinuousClock.now
-        let outcome = await driver.prove(within: request.timeout(atMost: proofBudget))
+        let outcome = await driver.checkLeadership(within: request.timeout(atMost: leadershipCheckBudget))
         switch outcome {
-        case .proven: telemetry.proofTook(began.duration(to: .now))
+        case .confirmed: telemetry.leadershipCheckTook(began.duration(to: .now))
         case .failed(let reason): countFailure(reason)
         }
         return outcome
     }
 
     /// Counts a failed leadership check. A follower that knows its leader counts nothing, because the leader serves the view instead.
-    private func countFailure(_ reason: ProofFailure) {
+    private func countFailure(_ reason: LeadershipCheckFailure) {
         if reason == .notLeader, driver.snapshot.status.leader != nil { return }
-        telemetry.proofFailed(reason)
+        telemetry.leadershipCheckFailed(reason)
     }
 
-    private func picture(_ outcome: ProofOutcome) -> ReplicaSnapshot {
+    private func picture(_ outcome: LeadershipCheckOutcome) -> ReplicaSnapshot {
         switch outcome {
-        case .proven(let snapshot): snapshot
+        case .confirmed(let snapshot): snapshot
         case .failed: driver.snapshot
         }
     }
 
-    private func viewFacts(_ outcome: ProofOutcome) -> ViewFacts? {
-        guard case .proven(let snapshot) = outcome else { return nil }
+    private func viewFacts(_ outcome: LeadershipCheckOutcome) -> ViewFacts? {
+        guard case .confirmed(let snapshot) = outcome else { return nil }
         let tracking = ViewFacts.LeaderTracking(
             leader: snapshot.status.id, lastContact: snapshot.lastContact, heartbeats: snapshot.counters.heartbeats,
             heartbeatFailures: snapshot.counters.heartbeatFailures, heartbeatRoundTrip: snapshot.counters.heartbeatRoundTrip,
@@ -142,9 +142,9 @@ struct WebRoutes: Sendable {
     }
 
     /// The response to a failed leadership check: 503, with `Retry-After` and, if it is known, the leader's URL.
-    private func unproven(_ outcome: ProofOutcome) throws -> WebResponse {
+    private func unconfirmed(_ outcome: LeadershipCheckOutcome) throws -> WebResponse {
         let snapshot = driver.snapshot
-        var reason = ProofFailure.notLeader
+        var reason = LeadershipCheckFailure.notLeader
         if case .failed(let failure) = outcome { reason = failure }
         var response = try json(documents.error(reason, snapshot), status: 503)
         response.headers.append(("Retry-After", "1"))
@@ -181,16 +181,16 @@ struct WebRoutes: Sendable {
     /// Serves the node's status. The parameter `label` filters the parts about targets, but not the parts about the cluster.
     private func status(_ request: WebRequest) async throws -> WebResponse {
         let question: TargetsQuestion
-        do throws(TargetsQuestion.Mistake) {
+        do throws(TargetsQuestion.RequestError) {
             question = try TargetsQuestion(request.query.filter { $0.name == "label" })
         } catch {
             return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
         }
-        let outcome = await prove(request)
+        let outcome = await checkLeadership(request)
         let snapshot = picture(outcome)
         let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.targetSet)
         let versions = await facts.peerVersions()
-        let isServing: Bool = if case .proven = outcome { true } else { false }
+        let isServing: Bool = if case .confirmed = outcome { true } else { false }
         var document = documents.status(
             snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: isServing, scope: scope)
         let waitedFor = await driver.waitedFor()
@@ -227,8 +227,8 @@ struct WebRoutes: Sendable {
         case let other?:
             return try json(ErrorDocument(error: "bad_request", message: "proven is \"\(other)\"; allowed are true and false"), status: 400)
         }
-        let outcome = await prove(request)
-        guard case .proven(let snapshot) = outcome else { return try unproven(outcome) }
+        let outcome = await checkLeadership(request)
+        guard case .confirmed(let snapshot) = outcome else { return try unconfirmed(outcome) }
         return try json(documents.view(snapshot))
     }
 
@@ -237,7 +237,7 @@ struct WebRoutes: Sendable {
     /// Serves the targets from this node's own copy of the view.
     private func targets(_ request: WebRequest) async throws -> WebResponse {
         let question: TargetsQuestion
-        do throws(TargetsQuestion.Mistake) {
+        do throws(TargetsQuestion.RequestError) {
             question = try TargetsQuestion(request.query)
         } catch {
             return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)

@@ -15,7 +15,7 @@ struct WatchedCertificates: Sendable {
         // Ignore an error in `--alert.alertmanager-config-file` here, because the delivery of alerts reports it.
         if case .success(let client) = Result(catching: { try configuration.alerts.client() }) {
             if let chain = client.tls.certificate { _ = add(chain, "the client certificate for Alertmanager") }
-            if let authorities = client.tls.ca { _ = add(authorities, "the CA of Alertmanager") }
+            if let certificateAuthorities = client.tls.ca { _ = add(certificateAuthorities, "the CA of Alertmanager") }
         }
         for path in configuration.setup.certificates {
             do throws(FileProblem) {
@@ -29,7 +29,7 @@ struct WatchedCertificates: Sendable {
 
     private mutating func add(_ pem: String, _ name: String) -> Bool {
         guard case .success(let all) = Result(catching: { try CertificateDescription.all(in: pem) }), !all.isEmpty else { return false }
-        terms.append((name, all.allSatisfy(\.isAuthority) ? CertificateTerm(authorities: all) : CertificateTerm(chain: all)))
+        terms.append((name, all.allSatisfy(\.isCA) ? CertificateTerm(certificateAuthorities: all) : CertificateTerm(chain: all)))
         return true
     }
 }

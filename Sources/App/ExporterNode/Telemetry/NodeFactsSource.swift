@@ -60,8 +60,8 @@ struct NodeFactsSource: Sendable {
         facts.divergedTime = divergedAt
         facts.process = process()
         facts.webURL = ownURL(snapshot)
-        facts.proofFailures = telemetry.proofFailures
-        facts.proofDuration = telemetry.proofDuration
+        facts.leadershipCheckFailures = telemetry.leadershipCheckFailures
+        facts.leadershipCheckDuration = telemetry.leadershipCheckDuration
         facts.commitDuration = histogram(snapshot.counters.commitDuration)
         facts.syncDuration = histogram(snapshot.counters.syncDuration)
         let sizes = store.sizes()

@@ -7,8 +7,8 @@ import Synchronization
 /// Counts leadership checks and HTTP requests since the process started.
 final class NodeTelemetry: Sendable {
     private struct Counts {
-        var proofFailures: [ProofFailure: UInt64] = [:]
-        var proofDuration = Histogram()
+        var leadershipCheckFailures: [LeadershipCheckFailure: UInt64] = [:]
+        var leadershipCheckDuration = Histogram()
         var requests: [RequestKey: UInt64] = [:]
     }
 
@@ -19,23 +19,23 @@ final class NodeTelemetry: Sendable {
 
     private let counts = Mutex(Counts())
 
-    func proofFailed(_ reason: ProofFailure) { counts.withLock { $0.proofFailures[reason, default: 0] += 1 } }
+    func leadershipCheckFailed(_ reason: LeadershipCheckFailure) { counts.withLock { $0.leadershipCheckFailures[reason, default: 0] += 1 } }
 
-    func proofTook(_ duration: Duration) {
-        counts.withLock { $0.proofDuration.observe(nanoseconds: UInt64(max(0, duration / .nanoseconds(1)))) }
+    func leadershipCheckTook(_ duration: Duration) {
+        counts.withLock { $0.leadershipCheckDuration.observe(nanoseconds: UInt64(max(0, duration / .nanoseconds(1)))) }
     }
 
-    func requestAnswered(_ report: WebRequestReport) {
+    func requestServed(_ report: WebRequestReport) {
         counts.withLock { $0.requests[RequestKey(handler: report.label, code: report.status), default: 0] += 1 }
     }
 
     /// The number of failed leadership checks for each reason, including the reasons with a count of 0.
-    var proofFailures: [NodeFacts.LabelledCount] {
-        let failures = counts.withLock { $0.proofFailures }
-        return ProofFailure.allCases.map { NodeFacts.LabelledCount(label: $0.rawValue, count: failures[$0] ?? 0) }
+    var leadershipCheckFailures: [NodeFacts.LabelledCount] {
+        let failures = counts.withLock { $0.leadershipCheckFailures }
+        return LeadershipCheckFailure.allCases.map { NodeFacts.LabelledCount(label: $0.rawValue, count: failures[$0] ?? 0) }
     }
 
-    var proofDuration: Histogram { counts.withLock { $0.proofDuration } }
+    var leadershipCheckDuration: Histogram { counts.withLock { $0.leadershipCheckDuration } }
 
     var requests: [NodeFacts.HTTPRequestCount] {
         let requests = counts.withLock { $0.requests }

@@ -41,12 +41,12 @@ extension AdminRoutes {
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         let (given, names) = (request.queryValue("source"), driver.snapshot.view.targetSet.sources.map(\.name))
         guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
-            return try answer(.refused("there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))"), done: "")
+            return try respond(.refused("there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))"), done: "")
         }
         guard !polledSources.contains(name) else {
-            return try answer(.refused("this node still polls \(name). Remove it from --watch.prometheus on all nodes first"), done: "")
+            return try respond(.refused("this node still polls \(name). Remove it from --watch.prometheus on all nodes first"), done: "")
         }
-        return try answer(
+        return try respond(
             await driver.request(.changeTargetSet(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
     }
 
@@ -54,7 +54,7 @@ extension AdminRoutes {
     func watch(_ request: WebRequest) async throws -> WebResponse {
         let list: TargetList
         switch AdminRoutes.list(request.body) {
-        case .failure(let mistake): return try refused(refusal(400, "bad_request", mistake.text))
+        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
         case .success(let read): list = read
         }
         var checked: TargetModules = TargetModules(modules.current)
@@ -70,10 +70,10 @@ extension AdminRoutes {
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         let predicted: Result<TargetChangesDocument, TargetSetRefusal> = changes(list, at: node)
         if request.queryValue("dry-run") == "true" {
-            guard driver.snapshot.status.leader != nil else { return try answer(.unavailable(OperatorWords.noLeader), done: "") }
+            guard driver.snapshot.status.leader != nil else { return try respond(.unavailable(OperatorWords.noLeader), done: "") }
             switch predicted {
             case .success(let changes): return try json(changes)
-            case .failure(let refusal): return try answer(.refused(OperatorWords.reason(refusal)), done: "")
+            case .failure(let refusal): return try respond(.refused(OperatorWords.reason(refusal)), done: "")
             }
         }
         // This node's copy may be old, so only the leader can refuse the list, or say that it is active already.
@@ -87,7 +87,7 @@ extension AdminRoutes {
         }
         let count = list.targets.count
         let done: String = count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active"
-        return try answer(outcome, done: done, changes: try? predicted.get())
+        return try respond(outcome, done: done, changes: try? predicted.get())
     }
 
     /// The difference that a list would make, or the reason why it would be refused.
@@ -114,40 +114,43 @@ extension AdminRoutes {
     }
 
     /// Reads a `TargetListDocument`.
-    static func list(_ body: [UInt8]) -> Result<TargetList, Mistake> {
+    static func list(_ body: [UInt8]) -> Result<TargetList, RequestError> {
         let document: TargetListDocument
         do {
             document = try JSONDecoder().decode(TargetListDocument.self, from: Data(body))
         } catch {
-            return .failure(Mistake(text: "the body is not a target list, such as {\"targets\":[…]}"))
+            return .failure(RequestError(text: "the body is not a target list, such as {\"targets\":[…]}"))
         }
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
         let patterns: PatternBudget = PatternBudget()
         for item in document.targets {
             if Target.hasUser(item.address) {
-                return .failure(Mistake(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
+                return .failure(
+                    RequestError(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
             }
             guard let probe = Target.Probe.allCases.first(where: { $0.label == item.probe }) else {
-                return .failure(Mistake(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
+                return .failure(RequestError(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
             }
             let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
             if let error = labels.compactMap({ SettingLabel.error(in: $0, patterns: patterns) }).first {
-                return .failure(Mistake(text: "\(item.name): \(error)"))
+                return .failure(RequestError(text: "\(item.name): \(error)"))
             }
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
             (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
             (target.intervalMilliseconds, target.timeoutMilliseconds) = (item.intervalMilliseconds ?? 0, item.timeoutMilliseconds ?? 0)
             guard target.intervalMilliseconds == 0 || TargetSetTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
                 .milliseconds(target.timeoutMilliseconds) <= TargetSetTiming.range.upperBound
-            else { return .failure(Mistake(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h")) }
+            else {
+                return .failure(RequestError(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h"))
+            }
             targets.append(target)
         }
         let written: TargetList = TargetList(targets)
         let list: TargetList = written.maskingSecrets() ?? written
         guard list.targets.count <= TargetList.maximumTargets, list.targets.reduce(0, { $0 + $1.size }) <= TargetList.maximumBytes else {
             return .failure(
-                Mistake(
+                RequestError(
                     text:
                         "the list is too long; at most \(TargetList.maximumTargets) targets and \(TargetList.maximumBytes) bytes of text"
                 ))

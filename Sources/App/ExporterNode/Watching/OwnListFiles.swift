@@ -29,7 +29,7 @@ final class OwnListFiles: Sendable {
         /// The errors that the last read has found.
         var errors: [Remark] = []
         /// The result of the last read, until `takeNewest` removes it.
-        var newest: Result<LoadedTargets, WatchMistakes>?
+        var newest: Result<LoadedTargets, WatchListErrors>?
         /// The digest of the list that `settle` has last chosen for `reading`. Nil if it has chosen none yet.
         var settled: ListDigest?
         var withheld: TargetList?
@@ -81,7 +81,7 @@ final class OwnListFiles: Sendable {
     /// Reads the files when they or the modules have changed. Waits for the disk.
     func poll(modules: ModuleSet) {
         let names: ListModules = ListModules(definedInFile: modules.definedNames)
-        let result: Result<LoadedTargets, WatchMistakes>? = files.withLock { files in
+        let result: Result<LoadedTargets, WatchListErrors>? = files.withLock { files in
             var checked: TargetModules = TargetModules(modules)
             return files.poll(modules: names, moduleDigest: modules.digest) { checked.ignoredChecks(of: $0) }
         }
@@ -100,7 +100,7 @@ final class OwnListFiles: Sendable {
                 state.reading = reading
                 state.errors = []
                 state.settled = nil
-            case .failure(let mistakes): state.errors = mistakes.remarks
+            case .failure(let invalid): state.errors = invalid.remarks
             }
         }
     }
@@ -134,7 +134,7 @@ final class OwnListFiles: Sendable {
     func takeContent() -> Content? { state.withLock { $0.content.take() } }
 
     /// The result of the last reading; nil when it was taken already. Does not wait for the disk.
-    func takeNewest() -> Result<LoadedTargets, WatchMistakes>? {
+    func takeNewest() -> Result<LoadedTargets, WatchListErrors>? {
         state.withLock { state in
             defer { state.newest = nil }
             return state.newest

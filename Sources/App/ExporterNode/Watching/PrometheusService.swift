@@ -173,12 +173,12 @@ struct PrometheusService: Service {
 }
 
 extension NodeConfiguration.Prometheus {
-    func jobPattern() throws(ConfigurationMistakes) -> JobPattern? {
+    func jobPattern() throws(ConfigurationErrors) -> JobPattern? {
         guard let jobs else { return nil }
         do {
             return try JobPattern(jobs)
         } catch {
-            throw ConfigurationMistakes(lines: ["--watch.prometheus-job: is not a regular expression: \(error)"])
+            throw ConfigurationErrors(lines: ["--watch.prometheus-job: is not a regular expression: \(error)"])
         }
     }
 

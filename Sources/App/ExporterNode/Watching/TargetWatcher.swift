@@ -24,7 +24,7 @@ final class TargetWatcher: Sendable {
         var isStopped = false
         /// The `WatchOrder` that `tryAgain` will retry, because the probing thread could not be started. Otherwise nil.
         var waiting: WatchOrder?
-        var requests: ProbeWishes = ProbeWishes()
+        var requests: ExtraProbes = ExtraProbes()
         /// Whether this prober is ready, and when it last reported. Nil before the first report.
         var fitness: (isFit: Bool, at: MonotonicInstant)?
         /// Why some kinds of probes are impossible on this machine. Each obstacle is reported once.
@@ -71,7 +71,7 @@ final class TargetWatcher: Sendable {
     }
 
     /// Probes the requested targets soon, unless they have been probed since they were requested.
-    func ask(_ requests: ProbeWishes) {
+    func ask(_ requests: ExtraProbes) {
         state.withLock { state in
             state.requests = requests
             state.loop?.ask(requests)
@@ -115,7 +115,7 @@ final class TargetWatcher: Sendable {
             NodeFacts.LabelledCount(label: $0 == .status ? "status" : TargetProblem($0).label, count: statistics.failed($0))
         }
         let others = [
-            NodeFacts.LabelledCount(label: "up", count: statistics.answered),
+            NodeFacts.LabelledCount(label: "up", count: statistics.responded),
             NodeFacts.LabelledCount(label: "none", count: statistics.withoutResult),
             NodeFacts.LabelledCount(label: "rejected", count: statistics.rejected),
         ]

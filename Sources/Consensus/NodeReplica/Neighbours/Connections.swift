@@ -63,7 +63,7 @@ public enum NetworkEvent: Equatable, Sendable {
     case greeted(ConnectionID, Greeting)
     /// A connection has closed after its hello. Connections that the node itself closes or refuses are not reported.
     case closed(ConnectionID)
-    /// A frame on an accepted connection. The transport answers pings itself.
+    /// A frame on an accepted connection. The transport responds to pings itself.
     case frame(Frame, on: ConnectionID)
     /// A peer's ping. The peer sends its pings and its Raft replies on the same connection, so a ping proves that the replies can reach
     /// this node too. `waitsToHeal` is the value of `Ping.waitsToHeal`.

@@ -51,13 +51,13 @@ struct Neighbours: Equatable, Sendable {
     /// A node's hello, if connections with it are open in both directions. Otherwise nil.
     ///
     /// Both connections must lead to the same process, because a connection to an earlier process may still look open.
-    func answer(of node: NodeID) -> Hello? {
+    func response(of node: NodeID) -> Hello? {
         let hello = connections.first { $0.id == node && $0.greeting.direction == .outbound }?.greeting.hello
         return inbound.contains { $0.id == node && $0.greeting.hello.boot == hello?.boot } ? hello : nil
     }
 
     /// The hellos of the nodes that this node has dialled and reached.
-    var answering: [Hello] { connections.filter { $0.greeting.direction == .outbound }.map(\.greeting.hello) }
+    var responding: [Hello] { connections.filter { $0.greeting.direction == .outbound }.map(\.greeting.hello) }
 
     /// The hellos of the nodes that have dialled this node, and so can send to it.
     var senders: [Hello] { inbound.map(\.greeting.hello) }
@@ -90,7 +90,7 @@ struct Neighbours: Equatable, Sendable {
     func endpoints(looks: [PeerEndpoint]) -> [PeerEndpoint] {
         let candidates = policy.peers
         let peers = candidates.filter { peer in
-            // A member that has moved is dialled at its old and at its new address until one of them answers.
+            // A member that has moved is dialled at its old and at its new address until one of them responds.
             let reached = connections.first { neighbour in
                 neighbour.id == peer.id && (!isProvisional(neighbour) || neighbour.occupant != nil)
                     && candidates.contains { $0.id == peer.id && $0.address == neighbour.greeting.dialled?.address }
@@ -343,11 +343,11 @@ struct Neighbours: Equatable, Sendable {
     /// Updates what the hello of new connections says about this node's cluster.
     ///
     /// - Returns: whether the hello has changed.
-    mutating func introduce(clusterID: ClusterID?, asksToJoin: Bool, voters: [NodeID], foundsAlone: Bool = false) -> Bool {
+    mutating func introduce(clusterID: ClusterID?, asksToJoin: Bool, voters: [NodeID], bootstrapsAlone: Bool = false) -> Bool {
         let former = hello
         hello.clusterID = clusterID ?? hello.clusterID
         hello.asksToJoin = asksToJoin
-        hello.bootstrapped = hello.clusterID != nil || foundsAlone
+        hello.bootstrapped = hello.clusterID != nil || bootstrapsAlone
         hello.voters = voters
         return hello != former
     }

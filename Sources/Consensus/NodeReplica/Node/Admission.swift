@@ -11,7 +11,7 @@ struct Admission: Sendable {
     /// The `--cluster.join` addresses that belong to no initial member.
     private(set) var laterMembers: [String] = []
     /// Whether all ports of this node are open.
-    var isFoundingAllowed = false
+    var mayBootstrap = false
     /// Whether this node asks to join if the other nodes have already bootstrapped the cluster without it.
     let mayJoin: Bool
     /// Set while this node asks to join a cluster.
@@ -39,7 +39,7 @@ struct Admission: Sendable {
         provesNames = settings.provesNames
         switch settings.start {
         case .member: mayJoin = false
-        case .founding(let names, let mayJoin):
+        case .bootstrapping(let names, let mayJoin):
             self.mayJoin = mayJoin
             if mayJoin { laterMembers = settings.firstPeers.filter { peer in !names.contains { $0 == peer.name } }.map(\.address) }
             bootstrap = Bootstrap(own: settings.own, initialNames: names, furtherAddresses: laterMembers)
@@ -51,7 +51,7 @@ struct Admission: Sendable {
 
     /// Whether `--cluster.initial-members` names only this node, so that it bootstraps a cluster alone. Other nodes must then not count it
     /// as an initial member of their own cluster.
-    var foundsAlone: Bool { bootstrap?.initialNames == [own.name] }
+    var bootstrapsAlone: Bool { bootstrap?.initialNames == [own.name] }
 
     mutating func forward(_ join: ForwardedJoin) { forwarded.append(join) }
 

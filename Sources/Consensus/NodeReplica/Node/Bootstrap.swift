@@ -12,7 +12,7 @@ public struct Bootstrap: Equatable, Sendable {
     private let own: Membership.Member
     let initialNames: [String]
     /// The initial members that have responded, as their latest hellos describe them.
-    private var answered: [Membership.Member] = []
+    private var responders: [Membership.Member] = []
     /// The further addresses in `--cluster.join` at which no node has responded yet.
     public private(set) var awaitedAddresses: [String]
     /// A one-line reason why this node will not bootstrap a cluster, or nil.
@@ -28,14 +28,14 @@ public struct Bootstrap: Equatable, Sendable {
     }
 
     /// The members of the new cluster, once this node may bootstrap it. Otherwise nil.
-    public var founders: [Membership.Member]? {
+    public var bootstrapMembers: [Membership.Member]? {
         guard refusal == nil, awaitedAddresses.isEmpty, initialNames.first == own.name else { return nil }
-        let members = initialNames.compactMap { $0 == own.name ? own : answered(by: $0) }
+        let members = initialNames.compactMap { $0 == own.name ? own : responder(named: $0) }
         return members.count == initialNames.count ? members : nil
     }
 
     /// The names of the initial members that have not responded yet.
-    public var missing: [String] { initialNames.filter { $0 != own.name && answered(by: $0) == nil } }
+    public var missing: [String] { initialNames.filter { $0 != own.name && responder(named: $0) == nil } }
 
     /// Records an initial member's hello. If that member already belongs to a cluster, this node must not bootstrap another.
     public mutating func take(_ hello: Hello) {
@@ -51,8 +51,8 @@ public struct Bootstrap: Equatable, Sendable {
                 + "with --cluster.join"
             return
         }
-        answered.removeAll { $0.name == hello.memberName }
-        answered.append(
+        responders.removeAll { $0.name == hello.memberName }
+        responders.append(
             Membership.Member(
                 id: hello.incarnation, name: hello.memberName, role: .voter, address: hello.listenAddress, webURL: hello.webURL))
     }
@@ -60,5 +60,5 @@ public struct Bootstrap: Equatable, Sendable {
     /// Records that the node at `address` has responded without a cluster.
     public mutating func foundNoCluster(at address: String) { awaitedAddresses.removeAll { $0 == address } }
 
-    private func answered(by name: String) -> Membership.Member? { answered.first { $0.name == name } }
+    private func responder(named name: String) -> Membership.Member? { responders.first { $0.name == name } }
 }

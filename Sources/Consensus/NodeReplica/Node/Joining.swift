@@ -12,7 +12,7 @@ struct Joining: Sendable {
     /// The requests that may still get a response, oldest first, each with the node that was asked.
     private var pending: [(sequence: UInt64, peer: NodeID)] = []
     /// The number of requests sent since the last response or `complaint`.
-    private var unanswered = 0
+    private var requestsWithoutResponse = 0
     /// Whether a committed configuration has included this node. An uncommitted one does not count, because it may be overwritten.
     private(set) var hasBelonged = false
     /// The lines that have been logged, so that each is logged only once.
@@ -24,7 +24,7 @@ struct Joining: Sendable {
     /// The time between two requests to join.
     static let interval = Duration.milliseconds(500)
     /// After this many requests without a response, the node logs the likely cause.
-    static let unansweredLimit = 6
+    static let maximumWithoutResponse = 6
     /// The limit on `pending`. It is high enough that a request has timed out before newer requests push it out of the list.
     private static let maximumPending = 32
     private static let maximumContacts = 64
@@ -66,7 +66,7 @@ struct Joining: Sendable {
         guard let peer = known.first(where: { $0 > lastAsked ?? NodeID(0) }) ?? known.first else { return nil }
         lastAsked = peer
         pending = (pending + [(sequence, peer)]).suffix(Joining.maximumPending)
-        unanswered += 1
+        requestsWithoutResponse += 1
         let request = JoinRequest(
             sequence: sequence, incarnation: own.id, name: own.name, address: own.address, webURL: own.webURL)
         return (peer, request)
@@ -86,10 +86,10 @@ struct Joining: Sendable {
         return true
     }
 
-    /// Returns a log line, once, when `unansweredLimit` requests in a row have had no response.
+    /// Returns a log line, once, when `maximumWithoutResponse` requests in a row have had no response.
     mutating func complaint() -> String? {
-        guard unanswered >= Joining.unansweredLimit, let lastAsked else { return nil }
-        unanswered = 0
+        guard requestsWithoutResponse >= Joining.maximumWithoutResponse, let lastAsked else { return nil }
+        requestsWithoutResponse = 0
         return once(
             "\(contacts[lastAsked] ?? "\(lastAsked)") does not respond to the request to join: can the members dial this node at "
                 + "\(own.address)? See --cluster.advertise-address")
@@ -99,7 +99,7 @@ struct Joining: Sendable {
     mutating func received(_ reply: JoinReply, from sender: NodeID) -> News {
         guard !isOver, let asked = pending.firstIndex(where: { $0 == (reply.sequence, sender) }) else { return .nothing }
         pending.remove(at: asked)
-        unanswered = 0
+        requestsWithoutResponse = 0
         latestRefusal = nil
         switch reply.outcome {
         case .joined(let membership):

@@ -41,7 +41,7 @@ extension Node {
 
     mutating func passOnMoves() {
         let moves: [Move] = neighbours.moves
-        for peer in neighbours.answering.map(\.incarnation) where replica.membership?.member(peer) != nil {
+        for peer in neighbours.responding.map(\.incarnation) where replica.membership?.member(peer) != nil {
             let news: [Move] = moves.filter { $0.member != peer }
             if !news.isEmpty { emit(.send(.moves(news), to: peer)) }
         }
@@ -75,7 +75,7 @@ extension Node {
     mutating func scheduleAddressCheck() { timers.set(.checkAddresses, at: now + replica.configuration.raft.electionTimeout) }
 
     private func relocation(of member: Membership.Member, in membership: Membership) -> MembershipChange? {
-        let hello = member.id == own.id ? neighbours.hello : neighbours.answer(of: member.id)
+        let hello = member.id == own.id ? neighbours.hello : neighbours.response(of: member.id)
         guard let hello else { return nil }
         let rule: AddressRule = AddressRule(
             provesNames: admission.provesNames, isAlone: membership.members.count == 1,

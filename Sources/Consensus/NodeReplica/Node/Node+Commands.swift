@@ -10,7 +10,7 @@ extension Node {
     /// Carries out an operator's command, or forwards it to the leader.
     mutating func begin(_ command: OperatorRequest.Command, for asker: Commands.Asker, within budget: Duration) {
         let status = published.status
-        guard let leader = status.leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
+        guard let leader = status.leader else { return respond(asker, .unavailable(OperatorWords.noLeader)) }
         if leader == status.id { return decide(command, for: asker, within: budget) }
         switch asker {
         case .operator, .transfer, .ownList, .ownSource: forward(command, to: leader, for: asker, within: budget)
@@ -21,8 +21,8 @@ extension Node {
     // MARK: On the leader
 
     private mutating func decide(_ command: OperatorRequest.Command, for asker: Commands.Asker, within budget: Duration) {
-        if let refusal = pastMaintenance(command) { return answer(asker, .unavailable(refusal)) }
-        if !ask(for: asker, command, within: budget, command.input) { answer(asker, .unavailable(OperatorWords.tooMany)) }
+        if let refusal = pastMaintenance(command) { return respond(asker, .unavailable(refusal)) }
+        if !ask(for: asker, command, within: budget, command.input) { respond(asker, .unavailable(OperatorWords.tooMany)) }
     }
 
     /// The reason to refuse a command that starts a maintenance whose end has already passed; nil for any other command. This can happen if
@@ -58,7 +58,7 @@ extension Node {
         if retries(ticket, after: outcome) { return timers.set(.retry(ticket), at: now + replica.configuration.raft.heartbeatInterval) }
         guard let request = commands.takeRequest(ticket) else { return }
         timers.cancel(.request(ticket))
-        if case .newcomer(let join, let sender) = request.asker { return answer(join, of: sender, outcome) }
+        if case .newcomer(let join, let sender) = request.asker { return respond(join, of: sender, outcome) }
         if let command = request.command { conclude(command, for: request.asker, request.words.outcome(outcome, of: command)) }
     }
 
@@ -87,22 +87,22 @@ extension Node {
     /// first.
     private mutating func conclude(_ command: OperatorRequest.Command, for asker: Commands.Asker, _ outcome: OperatorOutcome) {
         guard outcome.code == .alreadyMember, case .operator = asker, case .changeMembership(.add(let wanted)) = command else {
-            return answer(asker, outcome)
+            return respond(asker, outcome)
         }
         let hasJoined: Bool = replica.membership?.member(wanted.id)?.address == wanted.address
-        answer(asker, hasJoined ? .done(nil) : outcome)
+        respond(asker, hasJoined ? .done(nil) : outcome)
     }
 
-    private mutating func answer(_ asker: Commands.Asker, _ outcome: OperatorOutcome) {
+    private mutating func respond(_ asker: Commands.Asker, _ outcome: OperatorOutcome) {
         switch asker {
-        case .operator(let ticket): emit(.answerCommand(ticket: ticket, outcome))
-        case .transfer(let ticket): transferAnswered(ticket, outcome)
+        case .operator(let ticket): emit(.respondToCommand(ticket: ticket, outcome))
+        case .transfer(let ticket): transferGotResponse(ticket, outcome)
         case .member(let sender, let request):
-            uploads.answered(request.command, of: sender, with: outcome, published.status, at: now)
+            uploads.responded(request.command, of: sender, with: outcome, published.status, at: now)
             // An unknown outcome is not sent: the sender's own timeout reports it.
             if let reply = outcome.reply(to: request) { emit(.send(.operatorReply(reply), to: sender)) }
-        case .ownList: ownListAnswered(outcome)
-        case .ownSource(let position): pollAnswered(position, outcome)
+        case .ownList: ownListGotResponse(outcome)
+        case .ownSource(let position): pollGotResponse(position, outcome)
         case .newcomer, .leader: break
         }
     }
@@ -111,7 +111,7 @@ extension Node {
     mutating func received(_ request: OperatorRequest, from sender: NodeID) {
         guard let member = published.status.membership?.member(sender) else { return }
         let asker = Commands.Asker.member(sender, request)
-        guard published.status.role == .leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
+        guard published.status.role == .leader else { return respond(asker, .unavailable(OperatorWords.noLeader)) }
         var command: OperatorRequest.Command = request.command
         if case .changeTargetSet(.windows(let plans, _)) = command { command = .changeTargetSet(.windows(plans, of: sender)) }
         if case .changeTargetSet(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
@@ -131,10 +131,10 @@ extension Node {
         // Refuse here, because a leader that is too old for it would ignore the command, and the outcome would be unknown.
         if case .changeTargetSet(let change) = command, let refusal = published.view.levelRefusal(of: change) {
             let words = OperatorWords(membership: published.status.membership)
-            return answer(asker, words.outcome(.targetSetRefused(refusal), of: command))
+            return respond(asker, words.outcome(.targetSetRefused(refusal), of: command))
         }
-        guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
-        guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
+        guard commands.forwarded.count < Commands.maximumRequests else { return respond(asker, .unavailable(OperatorWords.tooMany)) }
+        guard published.peers[leader]?.isUp == true else { return respond(asker, .unavailable(OperatorWords.noLeader)) }
         let sequence = commands.nextNumber()
         commands.forward(
             Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker, sentAt: now, deadline: now + budget))
@@ -168,17 +168,17 @@ extension Node {
             return timers.set(.commandForwarded(sequence), at: now + Commands.forwardedBudget)
         }
         guard let waiting = commands.takeForwarded(sequence) else { return }
-        answer(waiting.asker, .unknown(waiting.isDoubtful ? OperatorWords.leaderLost : OperatorWords.timeIsUp))
+        respond(waiting.asker, .unknown(waiting.isDoubtful ? OperatorWords.leaderLost : OperatorWords.timeIsUp))
     }
 
     // MARK: Nodes that are named by their address
 
     mutating func look(_ lookup: NodeLookup, replacing: NodeID?, ticket: UInt64) {
         guard commands.lookups.count < Commands.maximumRequests else {
-            return emit(.answerLookup(ticket: ticket, .nothing(OperatorWords.tooMany)))
+            return emit(.respondToLookup(ticket: ticket, .nothing(OperatorWords.tooMany)))
         }
         if let hello = neighbours.hello(at: lookup.address) {
-            return emit(.answerLookup(ticket: ticket, lookup.outcome(hello, refusal: nil, members: published.status.membership)))
+            return emit(.respondToLookup(ticket: ticket, lookup.outcome(hello, refusal: nil, members: published.status.membership)))
         }
         commands.add(Commands.Lookup(ticket: ticket, lookup: lookup))
         timers.set(.lookup(ticket), at: now + lookup.timeout)
@@ -201,7 +201,7 @@ extension Node {
         guard commands.takeLookup(ticket) != nil else { return }
         timers.cancel(.lookup(ticket))
         refreshPeers()
-        emit(.answerLookup(ticket: ticket, outcome))
+        emit(.respondToLookup(ticket: ticket, outcome))
     }
 }
 

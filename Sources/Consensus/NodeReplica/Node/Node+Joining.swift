@@ -100,7 +100,7 @@ extension Node {
     }
 
     /// Turns the replica's outcome into the response to a request to join.
-    mutating func answer(_ request: JoinRequest, of sender: NodeID, _ outcome: RequestOutcome?) {
+    mutating func respond(_ request: JoinRequest, of sender: NodeID, _ outcome: RequestOutcome?) {
         let membership = published.status.membership
         switch outcome {
         case .committed, .joined:

@@ -59,7 +59,7 @@ extension Node {
         hand(.linkOpened(hello.incarnation, boot: hello.boot, direction: greeting.direction))
         if greeting.direction == .outbound { admission.joining?.greeted(by: hello) }
         if news.hasNewPeers { refreshPeers() }
-        learnOfFounding(from: greeting)
+        learnOfBootstrap(from: greeting)
         scheduleMoves()
     }
 
@@ -117,7 +117,7 @@ extension Node {
     /// Handles a peer's refusal of this node's connection.
     private mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) {
         endIfClone(rejection, by: peer)
-        learnOfFounding(from: rejection, by: peer)
+        learnOfBootstrap(from: rejection, by: peer)
         if let line = admission.refused(by: peer, rejection) { emit(.tell(.error, line)) }
         guard rejection.reason == .removed else { return }
         let isBelieved = admission.expulsion.told(

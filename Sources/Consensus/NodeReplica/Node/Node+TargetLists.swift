@@ -12,7 +12,7 @@ extension Node {
         if let warning = ownList.takeWarning(in: published) { emit(.tell(.warning, warning)) }
         if let order = probeOrders.newOrder(for: own.id, in: published.view) { emit(.watch(order)) }
         let holds: PageHolds = replica.appliedHolds ?? replica.configuration.holds
-        if let wishes = probeOrders.newWishes(in: published, holds: holds) { emit(.requestProbes(wishes)) }
+        if let extraProbes = probeOrders.newExtraProbes(in: published, holds: holds) { emit(.requestProbes(extraProbes)) }
     }
 
     // MARK: The node's files
@@ -29,8 +29,8 @@ extension Node {
         if let step = ownList.offer(in: published, agreed: replica.digests.agreed?.index, isNeeded: isNeeded) { carryOut(step) }
     }
 
-    mutating func ownListAnswered(_ outcome: OperatorOutcome) {
-        carryOut(ownList.answered(outcome, hasUploadTurn: uploads.isTurn(of: own.id)))
+    mutating func ownListGotResponse(_ outcome: OperatorOutcome) {
+        carryOut(ownList.responded(outcome, hasUploadTurn: uploads.isTurn(of: own.id)))
     }
 
     private mutating func carryOut(_ step: OwnList.Step) {
@@ -77,12 +77,12 @@ extension Node {
 
     mutating func send(_ report: SourceReport, flaw: String?, ofSourceAt position: Int) {
         ownSources.sent(report, at: position)
-        if let flaw { return pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw)))) }
+        if let flaw { return pollGotResponse(position, .refused(OperatorWords.reason(.unreadable(flaw)))) }
         begin(.changeTargetSet(.poll(report)), for: .ownSource(position), within: OwnList.budget)
     }
 
-    mutating func pollAnswered(_ position: Int, _ outcome: OperatorOutcome) {
-        if let error = ownSources.answered(outcome, at: position) { emit(.tell(.error, error)) }
+    mutating func pollGotResponse(_ position: Int, _ outcome: OperatorOutcome) {
+        if let error = ownSources.responded(outcome, at: position) { emit(.tell(.error, error)) }
         if case .unavailable = outcome { timers.set(.reportPolls, at: now + OwnSources.retryPause) }
     }
 }

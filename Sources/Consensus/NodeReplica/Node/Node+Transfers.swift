@@ -7,7 +7,7 @@ import WireFormat
 extension Node {
     mutating func beginTransfer(to target: NodeID?, ticket: UInt64, within budget: Duration) {
         guard transfers.count < Commands.maximumRequests else {
-            return emit(.answerCommand(ticket: ticket, .unavailable(OperatorWords.tooMany)))
+            return emit(.respondToCommand(ticket: ticket, .unavailable(OperatorWords.tooMany)))
         }
         transfers.append(LeadershipTransfer(ticket: ticket, to: target, from: published, deadline: now + budget))
         begin(.transferLeadership(target), for: .transfer(ticket: ticket), within: budget)
@@ -16,7 +16,7 @@ extension Node {
 
     /// Passes the former leader's reply to the `LeadershipTransfer` with this ticket. A reply is ignored if the operator already has the
     /// outcome.
-    mutating func transferAnswered(_ ticket: UInt64, _ reply: OperatorOutcome) {
+    mutating func transferGotResponse(_ ticket: UInt64, _ reply: OperatorOutcome) {
         guard let position = transfers.firstIndex(where: { $0.ticket == ticket }) else { return }
         transfers[position].reply = reply
         followTransfers()
@@ -27,7 +27,7 @@ extension Node {
         guard !transfers.isEmpty else { return }
         for var transfer in exchange(&transfers, with: []) {
             if let outcome = transfer.outcome(in: published, at: now) {
-                emit(.answerCommand(ticket: transfer.ticket, outcome))
+                emit(.respondToCommand(ticket: transfer.ticket, outcome))
             } else {
                 transfers.append(transfer)
             }

@@ -60,8 +60,8 @@ public struct Node: Sendable {
         _ = neighbours.tell(replica.knownFloors)
         _ = neighbours.tell(waitsToHeal: replica.waitsToHeal)
         _ = neighbours.introduce(
-            clusterID: admission.foundsAlone && !admission.mayJoin ? admission.newClusterID : nil, asksToJoin: admission.joining != nil,
-            voters: replica.voters, foundsAlone: admission.foundsAlone)
+            clusterID: admission.bootstrapsAlone && !admission.mayJoin ? admission.newClusterID : nil, asksToJoin: admission.joining != nil,
+            voters: replica.voters, bootstrapsAlone: admission.bootstrapsAlone)
     }
 
     var now: MonotonicInstant { moment.monotonic }
@@ -134,9 +134,9 @@ public struct Node: Sendable {
             ownList.received(list, formerReadings: formerReadings)
             tellOwnList()
         case .polled(let poll): polled(poll)
-        case .proofRequested(let ticket, let budget):
-            timers.set(.proof(ticket), at: now + budget)
-            hand(.proofRequested(ticket: ticket))
+        case .leadershipCheckRequested(let ticket, let budget):
+            timers.set(.leadershipCheck(ticket), at: now + budget)
+            hand(.leadershipCheckRequested(ticket: ticket))
         case .command(.transferLeadership(let target), let ticket, let budget): beginTransfer(to: target, ticket: ticket, within: budget)
         case .command(let command, let ticket, let budget): begin(command, for: .operator(ticket: ticket), within: budget)
         case .lookup(let lookup, let member, let ticket): look(lookup, replacing: member, ticket: ticket)
@@ -199,11 +199,11 @@ public struct Node: Sendable {
     private mutating func due(_ event: Timers.Event) {
         switch event {
         case .askToJoin: askToJoin()
-        case .foundersWaitedFor: joinUnlessFounder()
+        case .bootstrapTimedOut: joinUnlessBootstrapMember()
         case .joinForwarded(let sequence): admission.forgetForwarded(sequence)
-        case .proof(let ticket):
-            hand(.proofAbandoned(ticket: ticket))
-            emit(.answerProof(ticket: ticket, .failed(replica.proofFailureAtExpiry)))
+        case .leadershipCheck(let ticket):
+            hand(.leadershipCheckAbandoned(ticket: ticket))
+            emit(.respondToLeadershipCheck(ticket: ticket, .failed(replica.leadershipCheckFailureAtExpiry)))
         case .request(let ticket):
             hand(.requestAbandoned(ticket: ticket))
             finish(ticket, nil)
@@ -236,9 +236,9 @@ public struct Node: Sendable {
             if case .heartbeat = message.body { health?.uploader = uploads.uploader(at: now) }
             emit(.send(.raft(message, health), to: peer))
         case .setDeadline(let deadline): replicaDeadline = deadline
-        case .answerProof(let ticket, let outcome):
+        case .respondToLeadershipCheck(let ticket, let outcome):
             // The request may just have timed out, in which case it has had its response already.
-            if timers.cancel(.proof(ticket)) { emit(.answerProof(ticket: ticket, outcome)) }
+            if timers.cancel(.leadershipCheck(ticket)) { emit(.respondToLeadershipCheck(ticket: ticket, outcome)) }
         case .publish(let snapshot): publish(snapshot)
         case .probe(let peer): emit(.probe(peer))
         case .connect(let members): connect(members)
@@ -252,7 +252,7 @@ public struct Node: Sendable {
         case .targetSetEvent(let event): emit(.targetSetEvent(event))
         case .stopAnnounced: emit(.stopAnnounced)
         case .transferRefused(let refusal): cannotHandOver(refusal)
-        case .answerRequest(let ticket, let outcome): finish(ticket, outcome)
+        case .respondToRequest(let ticket, let outcome): finish(ticket, outcome)
         case .encodeSnapshot(let request): emit(.encodeSnapshot(request))
         case .run(let job): emit(.run(job))
         case .removed: emit(.end(.removed))
@@ -284,7 +284,7 @@ public struct Node: Sendable {
     /// Handles `ReplicaEffect.connect`. `members` may include removed members that still have to be told of their removal.
     private mutating func connect(_ members: [Membership.Member]) {
         guard let membership = replica.membership else { return }
-        endFounding(in: membership)
+        endBootstrap(in: membership)
         introduce()
         neighbours.connect(members, governing: membership)
         scheduleMoves()

@@ -29,7 +29,7 @@ public struct NodeSettings: Equatable, Sendable {
         /// Bootstrap a cluster with these initial members, which include this node.
         ///
         /// With `mayJoin`, the node asks to join if the others have already bootstrapped the cluster.
-        case founding(initialNames: [String], mayJoin: Bool)
+        case bootstrapping(initialNames: [String], mayJoin: Bool)
         /// Ask to join a running cluster.
         case joining
 
@@ -83,12 +83,12 @@ public enum NodeInput: Sendable {
     case ownList(TargetList, formerReadings: [ListDigest] = [])
     /// This node has polled a source of targets. Handed in after every poll, also when nothing has changed.
     case polled(SourcePoll)
-    /// A reader requests a leadership check. `NodeEffect.answerProof` responds with the same ticket, within the given time.
-    case proofRequested(ticket: UInt64, within: Duration)
-    /// An operator's command. `NodeEffect.answerCommand` responds with the same ticket, within the given time. If the leader is lost just
-    /// before that time is up, the response can be up to `Commands.doubtfulBudget` late.
+    /// A reader requests a leadership check. `NodeEffect.respondToLeadershipCheck` responds with the same ticket, within the given time.
+    case leadershipCheckRequested(ticket: UInt64, within: Duration)
+    /// An operator's command. `NodeEffect.respondToCommand` responds with the same ticket, within the given time. If the leader is lost
+    /// just before that time is up, the response can be up to `Commands.doubtfulBudget` late.
     case command(OperatorRequest.Command, ticket: UInt64, within: Duration)
-    /// An operator names a node by its address. `NodeEffect.answerLookup` responds with the same ticket.
+    /// An operator names a node by its address. `NodeEffect.respondToLookup` responds with the same ticket.
     ///
     /// `replacing` is the member that the node is to replace, or nil if the node is to be added.
     case lookup(NodeLookup, replacing: NodeID?, ticket: UInt64)
@@ -135,15 +135,15 @@ public enum NodeEffect: Equatable, Sendable {
     case watch(WatchOrder)
     /// Request extra probes of exactly these targets. A target is included if a page is waiting for its next result, or if its own page is
     /// about to become due.
-    case requestProbes(ProbeWishes)
+    case requestProbes(ExtraProbes)
 
     // MARK: Responses
 
-    /// The response to `proofRequested`. If the leadership check passed, the outcome has a state of the replica from after the check,
-    /// applied at least up to the read index.
-    case answerProof(ticket: UInt64, ProofOutcome)
-    case answerCommand(ticket: UInt64, OperatorOutcome)
-    case answerLookup(ticket: UInt64, NodeLookup.Outcome)
+    /// The response to `leadershipCheckRequested`. If the leadership check passed, the outcome has a state of the replica from after the
+    /// check, applied at least up to the read index.
+    case respondToLeadershipCheck(ticket: UInt64, LeadershipCheckOutcome)
+    case respondToCommand(ticket: UInt64, OperatorOutcome)
+    case respondToLookup(ticket: UInt64, NodeLookup.Outcome)
     /// The shutdown need not wait any longer. Either this node has announced its deliberate stop, or it has nobody to tell, or it leads and
     /// cannot hand over (see `cannotHandOver`).
     case stopAnnounced

@@ -95,7 +95,7 @@ struct OwnList: Equatable, Sendable {
     }
 
     /// Takes the leader's response to the command that `offer` returned.
-    mutating func answered(_ outcome: OperatorOutcome, hasUploadTurn: Bool) -> Step {
+    mutating func responded(_ outcome: OperatorOutcome, hasUploadTurn: Bool) -> Step {
         isBeingSent = false
         if outcome.code == .listNeeded { return needed(hasUploadTurn: hasUploadTurn) }
         awaitsLeadersFiles = false

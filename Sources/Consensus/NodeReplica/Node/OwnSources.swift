@@ -47,7 +47,7 @@ struct OwnSources: Equatable, Sendable {
     mutating func sent(_ report: SourceReport, at position: Int) { sources[position].failure = report.failure }
 
     /// Takes the leader's response to the poll in flight. Returns an error for the log if the poll is refused for a new reason.
-    mutating func answered(_ outcome: OperatorOutcome, at position: Int) -> String? {
+    mutating func responded(_ outcome: OperatorOutcome, at position: Int) -> String? {
         let source: Source = sources[position]
         sources[position].inFlight = nil
         switch outcome {

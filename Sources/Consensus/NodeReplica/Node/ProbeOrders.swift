@@ -4,9 +4,9 @@ import RaftCore
 /// What this node's prober was last told to probe, so that it is only told of changes.
 struct ProbeOrders: Sendable {
     private var last: WatchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)
-    private var lastWishes: ProbeWishes = ProbeWishes()
-    /// The applied index at which `lastWishes` were computed.
-    private var wishesIndex: LogIndex?
+    private var lastExtraProbes: ExtraProbes = ExtraProbes()
+    /// The applied index at which `lastExtraProbes` were computed.
+    private var extraProbesIndex: LogIndex?
 
     /// The targets to probe and the node's position among the voters, if they have changed. A node that is not a voter probes nothing.
     mutating func newOrder(for node: NodeID, in view: ClusterHealthView) -> WatchOrder? {
@@ -24,12 +24,12 @@ struct ProbeOrders: Sendable {
 
     /// The extra probes that the view requests, if those requests have changed. They are computed once for each applied entry, because that
     /// reads every open outage.
-    mutating func newWishes(in state: ReplicaSnapshot, holds: PageHolds) -> ProbeWishes? {
-        guard state.appliedIndex != wishesIndex else { return nil }
-        wishesIndex = state.appliedIndex
-        let wishes = ProbeWishes(of: state.view, holds: holds)
-        guard wishes != lastWishes else { return nil }
-        lastWishes = wishes
-        return wishes
+    mutating func newExtraProbes(in state: ReplicaSnapshot, holds: PageHolds) -> ExtraProbes? {
+        guard state.appliedIndex != extraProbesIndex else { return nil }
+        extraProbesIndex = state.appliedIndex
+        let extraProbes = ExtraProbes(of: state.view, holds: holds)
+        guard extraProbes != lastExtraProbes else { return nil }
+        lastExtraProbes = extraProbes
+        return extraProbes
     }
 }

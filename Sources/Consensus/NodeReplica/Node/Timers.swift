@@ -15,9 +15,9 @@ struct Timers: Equatable, Sendable {
         /// Send the next request to join.
         case askToJoin
         /// This node has waited long enough to learn whether the bootstrap included it.
-        case foundersWaitedFor
+        case bootstrapTimedOut
         case joinForwarded(UInt64)
-        case proof(UInt64)
+        case leadershipCheck(UInt64)
         case request(UInt64)
         /// Hand a request to the replica again.
         case retry(UInt64)

@@ -25,7 +25,7 @@ struct UploadTurns: Sendable {
 
     /// Call this after the leader has responded to a member's command. The member gets the turn when the leader asks for its list. The turn
     /// ends when the leader has decided about that list, or when it expires.
-    mutating func answered(
+    mutating func responded(
         _ command: OperatorRequest.Command, of member: NodeID, with outcome: OperatorOutcome, _ status: RaftStatus, at now: MonotonicInstant
     ) {
         if outcome.code == .listNeeded { return give(to: member, for: OwnList.budget, status, at: now) }

@@ -10,7 +10,8 @@ public struct EffectMark: Equatable, Sendable {
 
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case write = 1
-        case send, setDeadline, answerProof, publish, probe, connect, log, transition, stopAnnounced, transferRefused, answerRequest
+        case send, setDeadline, respondToLeadershipCheck, publish, probe, connect, log, transition, stopAnnounced, transferRefused,
+            respondToRequest
         case encodeSnapshot, removed, divergenceSuspected, diverged, unwatched, targetSetEvent, run
 
         public init(_ effect: ReplicaEffect) {
@@ -18,7 +19,7 @@ public struct EffectMark: Equatable, Sendable {
             case .write: self = .write
             case .send: self = .send
             case .setDeadline: self = .setDeadline
-            case .answerProof: self = .answerProof
+            case .respondToLeadershipCheck: self = .respondToLeadershipCheck
             case .publish: self = .publish
             case .probe: self = .probe
             case .connect: self = .connect
@@ -26,7 +27,7 @@ public struct EffectMark: Equatable, Sendable {
             case .transition: self = .transition
             case .stopAnnounced: self = .stopAnnounced
             case .transferRefused: self = .transferRefused
-            case .answerRequest: self = .answerRequest
+            case .respondToRequest: self = .respondToRequest
             case .encodeSnapshot: self = .encodeSnapshot
             case .run: self = .run
             case .removed: self = .removed
@@ -61,7 +62,7 @@ struct EffectMarker: Sendable {
             sum.add(peer.rawValue)
             sum.add(FrameCoding.encode(.raft(message, health)))
         case .setDeadline(let deadline): sum.add(UInt64(bitPattern: deadline.nanoseconds))
-        case .answerProof(let ticket, .proven(let snapshot)):
+        case .respondToLeadershipCheck(let ticket, .confirmed(let snapshot)):
             sum.add(ticket)
             add(snapshot, to: &sum)
         case .publish(let snapshot): add(snapshot, to: &sum)
@@ -73,7 +74,8 @@ struct EffectMarker: Sendable {
             sum.add(request.membership)
             sum.add(viewSum(request.view, at: request.position))
         case .run(let job): sum.add(UInt64(job.kind.rawValue))
-        case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
+        case .respondToLeadershipCheck(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .respondToRequest, .removed,
+            .divergenceSuspected,
             .diverged, .unwatched, .targetSetEvent:
             // These effects are small or rare, so the checksum of their description is cheap enough.
             sum.add(text: "\(effect)")

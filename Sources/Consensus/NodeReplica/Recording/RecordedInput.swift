@@ -38,7 +38,8 @@ public enum RecordedInput: Sendable {
 
     private enum Kind: UInt8 {
         case start = 1
-        case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
+        case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, leadershipCheckRequested,
+            leadershipCheckAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
         case targetsObserved, changeTargetSet, receiving, finished, slept, leaderAbandoned, greeted, said
     }
@@ -97,8 +98,8 @@ public enum RecordedInput: Sendable {
             bytes.add(UInt64(voters.count))
             for voter in voters { bytes.add(voter) }
         case .released: bytes.add(byte: Kind.released.rawValue)
-        case .proofRequested(let ticket): write(.proofRequested, ticket, to: &bytes)
-        case .proofAbandoned(let ticket): write(.proofAbandoned, ticket, to: &bytes)
+        case .leadershipCheckRequested(let ticket): write(.leadershipCheckRequested, ticket, to: &bytes)
+        case .leadershipCheckAbandoned(let ticket): write(.leadershipCheckAbandoned, ticket, to: &bytes)
         case .requestAbandoned(let ticket): write(.requestAbandoned, ticket, to: &bytes)
         case .bootstrap(let membership):
             bytes.add(byte: Kind.bootstrap.rawValue)
@@ -176,8 +177,8 @@ public enum RecordedInput: Sendable {
         case .heldBack: self = .input(.heldBack)
         case .greeted: self = .input(try RecordedInput.greeted(&cursor))
         case .released: self = .input(.released)
-        case .proofRequested: self = .input(.proofRequested(ticket: try cursor.number("ticket")))
-        case .proofAbandoned: self = .input(.proofAbandoned(ticket: try cursor.number("ticket")))
+        case .leadershipCheckRequested: self = .input(.leadershipCheckRequested(ticket: try cursor.number("ticket")))
+        case .leadershipCheckAbandoned: self = .input(.leadershipCheckAbandoned(ticket: try cursor.number("ticket")))
         case .requestAbandoned: self = .input(.requestAbandoned(ticket: try cursor.number("ticket")))
         case .bootstrap: self = .input(.bootstrap(try cursor.membership("bootstrap")))
         case .changeMembership:

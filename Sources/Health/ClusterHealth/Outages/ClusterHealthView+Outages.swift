@@ -50,7 +50,7 @@ extension ClusterHealthView {
     mutating func decidePages(after round: HealthRound, haveTargetsChanged: Bool) {
         guard let outages = round.outages, let time = clusterTime else { return }
         uptime?.forgetClosedPages(at: time)
-        let due: OpenOutages? = takeDueOutages(outages, isForced: haveTargetsChanged || !outages.answered.isEmpty, at: time)
+        let due: OpenOutages? = takeDueOutages(outages, isForced: haveTargetsChanged || !outages.responded.isEmpty, at: time)
         var open: OpenOutages = due ?? OpenOutages(membersOf: self)
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.targetSet?.change?.changesTargets == true { open.followEdit(of: targetSet, wall: round.wallTime) }

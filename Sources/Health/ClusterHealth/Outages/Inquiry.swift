@@ -2,7 +2,7 @@
 /// last probes.
 ///
 /// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has completed. Once most probers have completed them,
-/// the leader ends the inquiry through `OutageRound.answered`.
+/// the leader ends the inquiry through `OutageRound.responded`.
 struct Inquiry: Equatable, Sendable {
     let subject: Subject
     /// The time of the round that began the inquiry.
@@ -17,7 +17,7 @@ struct Inquiry: Equatable, Sendable {
 }
 
 /// A request for a new probe of a target. The probe must begin after the round at `askedAt`. Once the probe has a clear result, the prober
-/// lists this request in `TargetReport.answers`.
+/// lists this request in `TargetReport.responses`.
 public struct WantedProbe: Equatable, Sendable {
     public let target: TargetID
     public let askedAt: ClusterTime

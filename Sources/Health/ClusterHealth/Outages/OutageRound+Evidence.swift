@@ -6,7 +6,7 @@ extension OutageRound {
     /// earlier probe may have been in flight when the parent failed.
     private static let independenceMilliseconds: UInt64 = 60_000
 
-    /// Works out `answered` and `independent` from the probers' reports.
+    /// Works out `responded` and `independent` from the probers' reports.
     ///
     /// - Parameter ready: the reports of the voters that have probe results.
     mutating func weigh(_ ready: [TargetReport], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime) {
@@ -22,7 +22,8 @@ extension OutageRound {
         func isConfirmed(at position: Int, since askedAt: ClusterTime) -> Bool {
             let row: TargetRow = targetSet.rows[position]
             return isMost(at: position) { report, exception in
-                guard let answer = report.answers.position(of: row.id, by: \.target), report.answers[answer].askedAt >= askedAt else {
+                guard let response = report.responses.position(of: row.id, by: \.target), report.responses[response].askedAt >= askedAt
+                else {
                     return false
                 }
                 return exception.map { $0.stage == .lost && row.isUp == false } ?? (row.isUp == true)
@@ -42,7 +43,7 @@ extension OutageRound {
             if let inquiry = item.details.inquiry,
                 targetSet.subjects(of: inquiry, at: item.position).allSatisfy({ isConfirmed(at: $0, since: inquiry.askedAt) })
             {
-                answered.append(id)
+                responded.append(id)
             }
             guard item.details.isBehind, let parent = targetSet.dependencies.parent(of: item.position) else { continue }
             let from: UInt64 = targetSet.rows[parent].since.milliseconds &+ Self.independenceMilliseconds

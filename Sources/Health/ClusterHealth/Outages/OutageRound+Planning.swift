@@ -21,19 +21,19 @@ extension OutageRound {
             let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
             guard let details = ledger.tracks[index].details, let position = view.targetSet.position(of: id) else { continue }
             let set: ProberSet = view.targetSet.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
-            guard let sight = Sight(of: id, details, in: ready, set) else { continue }
+            guard let observation = Observation(of: id, details, in: ready, set) else { continue }
             let isNews: Bool =
-                switch sight {
+                switch observation {
                 case .fails(let reason): details.isUnconfirmed || details.respondsAgain || reason != details.lastReason
                 case .responds(let tenths):
                     details.recoveredAt.map { now - 100 * Int64(tenths) > $0 + Self.recoveryPrecisionMilliseconds } ?? true
                 }
-            if isNews { notes.append(Note(id, sight)) }
+            if isNews { notes.append(Note(id, observation)) }
         }
     }
 }
 
-extension OutageRound.Sight {
+extension OutageRound.Observation {
     /// What most probers see of a target that is down. Nil if too few probers can tell, or if the verdict "up" is about to follow.
     fileprivate init?(of target: TargetID, _ details: Outage.Details, in reports: [TargetReport], _ set: ProberSet) {
         var (reaching, outdated): (Int, Int) = (0, 0)

@@ -9,25 +9,25 @@ public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
     /// One note for each down target about which the probers see something new, sorted by target.
     public var notes: [Note]
-    /// Whether pages wait for new probes (see `Inquiry`). It is false only in old stores. Timers then decide about pages, and `answered`
+    /// Whether pages wait for new probes (see `Inquiry`). It is false only in old stores. Timers then decide about pages, and `responded`
     /// and `independent` are empty.
     public var restsOnProbes: Bool = true
     /// Whether the targets' `OwnHolds` apply. It is false only in old stores.
     public var appliesOwnHolds: Bool = true
-    /// The targets whose `Inquiry` most probers have answered, ascending.
-    public var answered: [TargetID] = []
+    /// The targets whose `Inquiry` most probers have responded to, ascending.
+    public var responded: [TargetID] = []
     /// The targets that have responded to most probers while the target's parent was down, sorted by ID.
     public var independent: [TargetID] = []
 
     /// What most probers see of a target that is down.
     public struct Note: Equatable, Sendable {
         public let target: TargetID
-        public let sight: Sight
+        public let observation: Observation
 
-        public init(_ target: TargetID, _ sight: Sight) { (self.target, self.sight) = (target, sight) }
+        public init(_ target: TargetID, _ observation: Observation) { (self.target, self.observation) = (target, observation) }
     }
 
-    public enum Sight: Equatable, Sendable {
+    public enum Observation: Equatable, Sendable {
         /// The target's probes fail. If the target was in maintenance, probes that began after the maintenance have failed too.
         case fails(reason: String)
         /// The target responds again, and the probers are only confirming its recovery. See `TargetException.recoveryTenths` for the value.

@@ -44,7 +44,7 @@ struct PageSchedule: Sendable {
         }
         let ofRows: [TargetID] = part.verdicts.map(\.target) + part.dataLost + part.dataRegained
         let ofMaintenance: [TargetID] = (part.change?.maintained.map(\.target) ?? []) + expired
-        for target in ofRows + ofMaintenance + outages.notes.map(\.target) + outages.answered + outages.independent {
+        for target in ofRows + ofMaintenance + outages.notes.map(\.target) + outages.responded + outages.independent {
             idleUntil = 0
             if !dueAt.isEmpty, let position = targetSet.position(of: target) { dueAt[position] = 0 }
         }

@@ -30,7 +30,7 @@ extension UptimeLedger {
         guard let index = tracks.position(of: UInt64(note.target.rawValue), by: \.id), tracks[index].isDown,
             var details = tracks[index].details
         else { return }
-        switch note.sight {
+        switch note.observation {
         case .fails(let reason): (details.lastReason, details.recoveredAt, details.isUnconfirmed) = (reason, nil, false)
         case .responds(let tenths): details.recoveredAt = (timeline.now - 100 * Int64(tenths)).packable
         }
@@ -39,7 +39,7 @@ extension UptimeLedger {
 
     /// Applies what the round's probes have shown about dependencies.
     mutating func takeEvidence(of round: OutageRound, at time: ClusterTime) {
-        for target in round.answered {
+        for target in round.responded {
             update(target) { $0.inquiry = $0.inquiry?.subject == .ancestors ? Inquiry(subject: .target, askedAt: time) : nil }
         }
         for target in round.independent {

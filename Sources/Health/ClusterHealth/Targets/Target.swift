@@ -141,7 +141,7 @@ public struct TargetProblem: Equatable, Sendable {
     ///   target's response.
     public init(reason: String) { self.init(.malformed, reason: reason) }
 
-    /// Creates a failure with a specific reason. `kind` determines whether the target counts as having responded (`isAnswer`).
+    /// Creates a failure with a specific reason. `kind` determines whether the target counts as having responded (`isResponse`).
     public init(_ kind: Kind, reason: String) {
         self.init(kind)
         self.reason = reason.printableASCII(limit: TargetProblem.maximumReasonBytes)
@@ -172,15 +172,15 @@ public struct TargetProblem: Equatable, Sendable {
     }
 
     /// Whether the target's machine has responded, which shows that the prober's network reaches it.
-    public var isAnswer: Bool {
+    public var isResponse: Bool {
         switch kind {
         case .refused, .closed, .status, .certificate, .malformed: true
         case .silent, .unreachable, .nameNotFound, .nameServer: false
         }
     }
 
-    /// A copy of this problem that has the same `label`, but does not count as a response from the target's machine (`isAnswer`).
-    public var withoutResponse: TargetProblem { isAnswer ? TargetProblem(.unreachable, reason: label) : self }
+    /// A copy of this problem that has the same `label`, but does not count as a response from the target's machine (`isResponse`).
+    public var withoutResponse: TargetProblem { isResponse ? TargetProblem(.unreachable, reason: label) : self }
 
     /// The kind and the status as one number.
     public var code: UInt32 { UInt32(kind.rawValue) << 16 | UInt32(status) }

@@ -64,7 +64,7 @@ extension TargetSetOverview {
     /// The groups whose targets are all in maintenance, such as a rack that gets a new switch. All groups are by the same label.
     ///
     /// - Complexity: as for `explanation`
-    public var putAside: [TargetGroup] { groups(in: .maintenance) { $0.total < states.count && $0.count(.maintenance) == $0.total } }
+    public var inMaintenance: [TargetGroup] { groups(in: .maintenance) { $0.total < states.count && $0.count(.maintenance) == $0.total } }
 
     /// Finds the label that best summarises the targets in `state`, and returns the groups by that label. A display shows one line for a
     /// group instead of one for each target, and the best label is the one that saves the most lines.

@@ -28,7 +28,7 @@ public struct TargetReport: Equatable, Sendable {
     public var isOverloaded: Bool = false
     /// The requests for extra probes (`ClusterHealthView.wantedProbes`) that this prober has completed, sorted by target. Only the latest
     /// completed request for each target is listed.
-    public var answers: [WantedProbe] = []
+    public var responses: [WantedProbe] = []
 
     /// Whether the report has probe results.
     public var isReady: Bool { isFit || isProvisional }

@@ -100,9 +100,9 @@ extension TargetSet {
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
         case .cancel(let plans): return change(to: try schedule.cancelling(plans))
         case .windows(let occurrences, _): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
-        case .notice(let wish):
+        case .notice(let request):
             var change: TargetSetChange = TargetSetChange()
-            change.notices = try notices.applying(wish, at: wallTime)
+            change.notices = try notices.applying(request, at: wallTime)
             return change.notices == notices ? nil : change
         case .end(let subject, let onlyPlans):
             let ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: self, members: members, at: time)

@@ -20,7 +20,7 @@ public struct ProberReach: Equatable, Sendable {
             let exception = report.exception(for: rows[position].id, from: &next)
             skipsSome = skipsSome || report.skips(rows[position].id, from: &next)
             if exception?.stage == .unprobed { continue }
-            if let exception, !exception.problem.isAnswer {
+            if let exception, !exception.problem.isResponse {
                 missed += 1
                 silenceTenths = min(silenceTenths, exception.silenceTenths)
             } else {
@@ -31,7 +31,7 @@ public struct ProberReach: Equatable, Sendable {
 
     /// The reach that a prober would have if it agreed with the view. It is assumed for a prober that has not reported results yet.
     init(presumedFrom rows: [TargetRow], at positions: [Int]) {
-        missed = positions.count { rows[$0].problem?.isAnswer == false }
+        missed = positions.count { rows[$0].problem?.isResponse == false }
         reached = positions.count - missed
     }
 

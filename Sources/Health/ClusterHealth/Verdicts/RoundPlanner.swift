@@ -89,7 +89,7 @@ public struct RoundPlanner: Equatable, Sendable {
         lastSampled = sampled.last { node in lastSampled.map { node <= $0 } ?? false } ?? sampled.last ?? lastSampled
     }
 
-    // MARK: - Answers
+    // MARK: - Queries
 
     /// When the next round is due if nothing urgent happens.
     public var nextDue: MonotonicInstant { lastProposal.map { $0 + configuration.interval } ?? leadingSince }

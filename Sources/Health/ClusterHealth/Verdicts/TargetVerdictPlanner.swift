@@ -8,7 +8,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
     public let timing: TargetSetTiming
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
-    private var benches: [Bench] = []
+    private var setStates: [SetState] = []
     /// When the targets were last judged, by this leader or by the previous leader.
     private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
@@ -22,7 +22,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
     public private(set) var tolerance: TargetTolerance?
 
     /// The state that the planner keeps for one `ProberSet` between rounds.
-    private struct Bench: Equatable, Sendable {
+    private struct SetState: Equatable, Sendable {
         let set: ProberSet
         var panel: ProberPanel
         /// Since when too few probers of the set can vote. Nil while enough can.
@@ -86,21 +86,21 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, targetSet)
         let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
         let sets: [(set: ProberSet, positions: [Int])] = targetSet.proberSets(in: view.membership)
-        benches = sets.map { set, _ in
-            benches.first { $0.set.isSame(as: set) } ?? Bench(set: set, panel: ProberPanel(timing: timing, lastView: lastView))
+        setStates = sets.map { set, _ in
+            setStates.first { $0.set.isSame(as: set) } ?? SetState(set: set, panel: ProberPanel(timing: timing, lastView: lastView))
         }
-        var juries: [TargetVerdictRule.Jury] = []
+        var votingSets: [TargetVerdictRule.VotingSet] = []
         for (number, (set, positions)) in sets.enumerated() {
-            let all: ProberPanel? = number > 0 && sets[0].set.isAll ? benches[0].panel : nil
+            let all: ProberPanel? = number > 0 && sets[0].set.isAll ? setStates[0].panel : nil
             let probers =
-                hasMajority ? benches[number].panel.voting(heard, of: set.voters, targetSet.rows, positions, beside: all, at: now) : []
-            juries.append(TargetVerdictRule.Jury(set: set, positions: positions, probers: probers))
+                hasMajority ? setStates[number].panel.voting(heard, of: set.voters, targetSet.rows, positions, beside: all, at: now) : []
+            votingSets.append(TargetVerdictRule.VotingSet(set: set, positions: positions, probers: probers))
         }
-        var round: TargetSetRound = verdicts(targetSet, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
+        var round: TargetSetRound = verdicts(targetSet, votingSets, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
         if hasMajority {
             lastView = now
             round.warnings = warner.plan(
-                targetSet, reports: fresh.map(\.value.report), juries: juries, voters: voters,
+                targetSet, reports: fresh.map(\.value.report), votingSets: votingSets, voters: voters,
                 down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
         }
         return round == TargetSetRound() ? nil : round
@@ -119,31 +119,33 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         return heard
     }
 
-    /// - Parameter juries: the voting probers of each set, in the same order as `benches`.
+    /// - Parameter votingSets: the voting probers of each set, in the same order as `setStates`.
     /// - Returns: an empty round if nothing changes.
-    private mutating func verdicts(_ targetSet: TargetSet, _ juries: [TargetVerdictRule.Jury], heard: [NodeID], at now: MonotonicInstant)
+    private mutating func verdicts(
+        _ targetSet: TargetSet, _ votingSets: [TargetVerdictRule.VotingSet], heard: [NodeID], at now: MonotonicInstant
+    )
         -> TargetSetRound
     {
-        var (able, blind): ([TargetVerdictRule.Jury], [TargetVerdictRule.Jury]) = ([], [])
+        var (able, blind): ([TargetVerdictRule.VotingSet], [TargetVerdictRule.VotingSet]) = ([], [])
         let allHeard: MonotonicInstant = leadingSince + timing.reportFreshness
-        for (number, jury) in juries.enumerated() {
+        for (number, votingSet) in votingSets.enumerated() {
             let deadline: MonotonicInstant
-            if now < allHeard, jury.set.voters.count(where: heard.contains) < Quorum.majority(of: jury.set.voters.count) {
+            if now < allHeard, votingSet.set.voters.count(where: heard.contains) < Quorum.majority(of: votingSet.set.voters.count) {
                 // This leader is new, and too few of the set's probers have reported to it so far. Wait for the other reports.
                 deadline = allHeard
-            } else if jury.probers.count < jury.needed {
-                let since: MonotonicInstant = benches[number].blindSince ?? now
-                (benches[number].blindSince, deadline) = (since, since + timing.blindAfter)
+            } else if votingSet.probers.count < votingSet.needed {
+                let since: MonotonicInstant = setStates[number].blindSince ?? now
+                (setStates[number].blindSince, deadline) = (since, since + timing.blindAfter)
             } else {
-                benches[number].blindSince = nil
-                able.append(jury)
+                setStates[number].blindSince = nil
+                able.append(votingSet)
                 continue
             }
             if now < deadline { lookAgain = min(lookAgain, deadline) }
-            if now >= deadline || targetSet.isBlind { blind.append(jury) }
+            if now >= deadline || targetSet.isBlind { blind.append(votingSet) }
         }
-        guard blind.count < juries.count else { return TargetSetRound(isBlind: targetSet.isBlind ? nil : true) }
-        let judgement = TargetVerdictRule.judge(targetSet, juries: able, timing: timing)
+        guard blind.count < votingSets.count else { return TargetSetRound(isBlind: targetSet.isBlind ? nil : true) }
+        let judgement = TargetVerdictRule.judge(targetSet, votingSets: able, timing: timing)
         tolerance = judgement.tolerance
         if let wait = judgement.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = TargetSetRound(isBlind: targetSet.isBlind ? false : nil, verdicts: judgement.verdicts)

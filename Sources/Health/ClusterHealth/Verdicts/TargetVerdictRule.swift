@@ -2,13 +2,13 @@ import RaftCore
 
 /// Decides which targets are up, from the reports of their probers.
 ///
-/// A `ProberSet` is the voters that probe a target. The set's `Jury` consists of the probers that have a fresh report and that
-/// `ProberPanel` lets vote. A `VotingProber` is one prober in a jury, and `fit` is the bit mask of a jury's probers. A `Cohort` is a group
-/// of targets whose verdicts wait for each other.
+/// A `ProberSet` is the voters that probe a target. The set's `VotingSet` consists of the probers that have a fresh report and that
+/// `ProberPanel` lets vote. A `VotingProber` is one prober in a voting set, and `fit` is the bit mask of a voting set's probers. A `Cohort`
+/// is a group of targets whose verdicts wait for each other.
 ///
 /// - Nothing is decided before a majority of the voters has reported, because a new leader has too little evidence until then.
-/// - A target is down once a strict majority of the jury, and at least two probers, have lost it. If the cluster has only one voter, or the
-///   target's label `quorum_probers` names only one, that prober decides alone.
+/// - A target is down once a strict majority of the voting set, and at least two probers, have lost it. If the cluster has only one voter,
+///   or the target's label `quorum_probers` names only one, that prober decides alone.
 /// - A target is up, at first and after an outage, once the same number of probers reach it.
 /// - While one prober reaches a target, others that get no response may have lost their own uplink. Such a prober's vote counts only if the
 ///   prober is not isolated, and only once the target has been silent for long enough that an isolation would have shown.
@@ -32,7 +32,7 @@ enum TargetVerdictRule {
     }
 
     /// One `ProberSet`, its targets, and the probers in it that vote right now.
-    struct Jury {
+    struct VotingSet {
         let set: ProberSet
         /// The positions of the set's targets in the target set, ascending.
         let positions: [Int]
@@ -47,7 +47,7 @@ enum TargetVerdictRule {
     struct Judgement: Equatable, Sendable {
         /// The verdicts to commit now, sorted by target.
         var verdicts: [TargetVerdict] = []
-        /// The probers that vote in any jury, as a bit mask like `TargetSetRound.fit`.
+        /// The probers that vote in any voting set, as a bit mask like `TargetSetRound.fit`.
         var fit: UInt8 = 0
         /// The targets that change to "no data", because too few probers get a result for them. They are in no particular order.
         var dataLost: [TargetID] = []
@@ -57,19 +57,20 @@ enum TargetVerdictRule {
         var tolerance: TargetTolerance?
 
         /// Includes one target in `tolerance`. `withoutResult` is the bit mask of the probers that have long had no result for the target.
-        fileprivate mutating func count(_ target: TargetID, withoutResult: UInt8, in jury: Jury) {
-            let (voting, lacking): (Int, Int) = (jury.probers.count, withoutResult.nonzeroBitCount)
-            let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
+        fileprivate mutating func count(_ target: TargetID, withoutResult: UInt8, in votingSet: VotingSet) {
+            let (voting, lacking): (Int, Int) = (votingSet.probers.count, withoutResult.nonzeroBitCount)
+            let survived: Int = (0...voting).count { failed in voting - failed - lacking >= votingSet.set.needed(voting: voting - failed) }
             guard survived > 0 else { return }
             var all: TargetTolerance = tolerance.take() ?? TargetTolerance(probers: .max)
             all.probers = min(all.probers, survived - 1)
             if survived == 1 {
                 all.dependent += 1
                 if all.examples.count < TargetTolerance.maximumExamples { all.examples.append(target) }
-                for prober in jury.probers where prober.bit & withoutResult != 0 && !all.lacking.contains(prober.report.observer) {
+                for prober in votingSet.probers where prober.bit & withoutResult != 0 && !all.lacking.contains(prober.report.observer) {
                     all.lacking = (all.lacking + [prober.report.observer]).sorted()
                 }
-                for prober in jury.probers where prober.bit & withoutResult == 0 && !all.indispensable.contains(prober.report.observer) {
+                for prober in votingSet.probers where prober.bit & withoutResult == 0 && !all.indispensable.contains(prober.report.observer)
+                {
                     all.indispensable = (all.indispensable + [prober.report.observer]).sorted()
                 }
             }
@@ -77,15 +78,15 @@ enum TargetVerdictRule {
         }
     }
 
-    /// Judges the targets of all `juries` in one pass, because targets of different prober sets may die together too.
+    /// Judges the targets of all `votingSets` in one pass, because targets of different prober sets may die together too.
     ///
-    /// - Parameter juries: only juries that have enough probers for a verdict.
+    /// - Parameter votingSets: only those that have enough probers for a verdict.
     /// - Complexity: O(targets × probers)
-    static func judge(_ targetSet: TargetSet, juries: [Jury], timing: TargetSetTiming) -> Judgement {
+    static func judge(_ targetSet: TargetSet, votingSets: [VotingSet], timing: TargetSetTiming) -> Judgement {
         var judgement = Judgement()
         var cohorts: [Cohort] = []
-        judgement.fit = juries.reduce(0) { $0 | $1.fit }
-        for jury in juries { judge(targetSet, jury, timing, &judgement, &cohorts) }
+        judgement.fit = votingSets.reduce(0) { $0 | $1.fit }
+        for votingSet in votingSets { judge(targetSet, votingSet, timing, &judgement, &cohorts) }
         for cohort in cohorts where !cohort.lost.isEmpty {
             let waitsForOthers: Bool = cohort.someoneFollows && cohort.waitTenths > 0
             if waitsForOthers {
@@ -99,18 +100,18 @@ enum TargetVerdictRule {
     }
 
     private static func judge(
-        _ targetSet: TargetSet, _ jury: Jury, _ timing: TargetSetTiming, _ judgement: inout Judgement, _ cohorts: inout [Cohort]
+        _ targetSet: TargetSet, _ votingSet: VotingSet, _ timing: TargetSetTiming, _ judgement: inout Judgement, _ cohorts: inout [Cohort]
     ) {
-        let (probers, needed, noResult) = (jury.probers, jury.needed, timing.blindAfter.tenths)
+        let (probers, needed, noResult) = (votingSet.probers, votingSet.needed, timing.blindAfter.tenths)
         var cursors = probers.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
-        let abstaining: UInt8 = judgement.fit & jury.set.bits & ~jury.fit
+        let abstaining: UInt8 = judgement.fit & votingSet.set.bits & ~votingSet.fit
         func verdict(_ target: TargetID, _ problem: TargetProblem?, by probers: UInt8) -> TargetVerdict {
             TargetVerdict(target: target, problem: problem, probers: probers, abstaining: abstaining)
         }
-        for position in jury.positions {
+        for position in votingSet.positions {
             let row = targetSet.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, probers, &cursors, noResult: noResult)
-            if evidence.withoutResult != 0 { judgement.count(row.id, withoutResult: evidence.withoutResult, in: jury) }
+            if evidence.withoutResult != 0 { judgement.count(row.id, withoutResult: evidence.withoutResult, in: votingSet) }
             let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
             let isLost: Bool = evidence.lost.nonzeroBitCount >= needed
             let mayBeLostNext: Bool = (evidence.lost | evidence.failing).nonzeroBitCount >= needed
@@ -209,7 +210,7 @@ private struct TargetEvidence {
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
             let mayAnotherReach: Bool = reaching != 0 || probers[number].awaitsAnother
-            let isDisputed = !exception.problem.isAnswer && mayAnotherReach
+            let isDisputed = !exception.problem.isResponse && mayAnotherReach
             let wasLatelyIsolated: Bool = probers[number].sinceIsolationTenths < limits.recovery
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
@@ -226,7 +227,7 @@ private struct TargetEvidence {
             case .lost where isDisputed && wasLatelyIsolated: break
             case .lost:
                 // Prefer a reason that comes from a response, such as a refusal, because it says more than a timeout.
-                let isBetterReason: Bool = exception.problem.isAnswer && !problem.isAnswer
+                let isBetterReason: Bool = exception.problem.isResponse && !problem.isResponse
                 if lost == 0 || isBetterReason { problem = exception.problem }
                 lost |= bit
                 silences.append(exception.silenceTenths &+ probers[number].ageTenths)

@@ -93,7 +93,7 @@ struct TimingClasses {
             let (exception, number) = (report.exception(for: rows[position].id, from: &next), ofRow[position])
             guard exception?.stage != .unprobed else { continue }
             counts[number].probed += 1
-            if exception?.problem.isAnswer ?? true { counts[number].reached += 1 }
+            if exception?.problem.isResponse ?? true { counts[number].reached += 1 }
         }
         var (reached, probed) = (0, 0)
         for (count, limits) in zip(counts, limits) {

@@ -59,9 +59,9 @@ public enum VerdictRule {
         let changes = row.changes(within: settings.flapWindowMilliseconds, before: time)
         let reason = downReason(row, sample: sample, evidence: evidence, at: time, upAfter: settings.upAfter(changes: changes))
         let isChange = row.isUp != nil && row.isUp != isUp(reason: reason, sample: sample)
-        let isPutAside = row.maintenance?.holds(at: time) ?? false
+        let isInMaintenance = row.maintenance?.holds(at: time) ?? false
         return HealthRound.Decision(
-            state: isPutAside ? .maintenance : reason == nil ? aliveState(row, sample, evidence) : .down,
+            state: isInMaintenance ? .maintenance : reason == nil ? aliveState(row, sample, evidence) : .down,
             downReason: reason,
             flapping: changes + (isChange ? 1 : 0) > settings.effectiveFlapLimit)
     }

@@ -38,30 +38,32 @@ struct WarningPlanner: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - reports: all fresh reports.
-    ///   - juries: every prober set, with the reports that `ProberPanel` lets vote.
+    ///   - votingSets: every prober set, with the reports that `ProberPanel` lets vote.
     ///   - down: the voters whose nodes are down.
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
-        _ targetSet: TargetSet, reports: [TargetReport], juries: [TargetVerdictRule.Jury], voters: [NodeID], down: [NodeID],
+        _ targetSet: TargetSet, reports: [TargetReport], votingSets: [TargetVerdictRule.VotingSet], voters: [NodeID], down: [NodeID],
         time: ClusterTime, at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
-        incomplete = juries.filter { $0.probers.count < $0.set.voters.count }.map { jury in
-            incomplete.first { $0.set.isSame(as: jury.set) } ?? Gap(set: jury.set, since: now)
+        incomplete = votingSets.filter { $0.probers.count < $0.set.voters.count }.map { votingSet in
+            incomplete.first { $0.set.isSame(as: votingSet.set) } ?? Gap(set: votingSet.set, since: now)
         }
         var warnings: ClusterWarnings = ClusterWarnings()
         seen.keep { node, _ in voters.contains(node) }
         for voter in voters {
             let report: TargetReport? = reports.first { $0.observer == voter }
-            let votes: Bool = juries.allSatisfy { !$0.set.voters.contains(voter) || $0.probers.contains { $0.report.observer == voter } }
+            let votes: Bool = votingSets.allSatisfy {
+                !$0.set.voters.contains(voter) || $0.probers.contains { $0.report.observer == voter }
+            }
             let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: votes)
             warnings.probers[voter] = settle(found, of: voter, committed: targetSet.warnings.probers[voter], at: now)
         }
         warnings.targets = targetSet.warnings.targets
         if now >= nextChange ?? now {
-            warnings.targets = juries.flatMap { jury in
-                let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: jury.set) && now < $0.since + timing.restartGrace }
-                return judge(targetSet, jury, awaitsProber: awaitsProber, time: time)
+            warnings.targets = votingSets.flatMap { votingSet in
+                let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: votingSet.set) && now < $0.since + timing.restartGrace }
+                return judge(targetSet, votingSet, awaitsProber: awaitsProber, time: time)
             }.sorted { $0.target < $1.target }
             if warnings.targets != targetSet.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
         }
@@ -86,14 +88,14 @@ struct WarningPlanner: Equatable, Sendable {
     }
 
     private func judge(
-        _ targetSet: TargetSet, _ jury: TargetVerdictRule.Jury, awaitsProber: Bool, time: ClusterTime
+        _ targetSet: TargetSet, _ votingSet: TargetVerdictRule.VotingSet, awaitsProber: Bool, time: ClusterTime
     ) -> [ClusterWarnings.Item] {
-        let (voting, majority): ([TargetReport], Int) = (jury.probers.map(\.report), jury.set.majority)
+        let (voting, majority): ([TargetReport], Int) = (votingSet.probers.map(\.report), votingSet.set.majority)
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
         var items: [ClusterWarnings.Item] = []
-        for row in jury.positions.lazy.map({ targetSet.rows[$0] }) {
+        for row in votingSet.positions.lazy.map({ targetSet.rows[$0] }) {
             var raisedByAny: TargetWarnings = []
             for position in voting.indices {
                 opinions[position] = voting[position].opinion(of: row.id, from: &cursors[position])

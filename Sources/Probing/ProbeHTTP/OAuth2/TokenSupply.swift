@@ -44,8 +44,8 @@ struct TokenSupply {
         guard let failure, let failedAt else { return true }
         // A request that the prober cancelled or had no time for says nothing about the server.
         if failure.obstacle == .stopped || failure.obstacle == .overloaded { return true }
-        let wasAnswered: Bool = failure.problem != nil && failure.problem != .silent
-        let own: Duration = !isUrgent ? pause : wasAnswered ? Self.pauses.lowerBound : .zero
+        let hadResponse: Bool = failure.problem != nil && failure.problem != .silent
+        let own: Duration = !isUrgent ? pause : hadResponse ? Self.pauses.lowerBound : .zero
         return now >= failedAt + max(own, (failure.metrics as? TokenRequest.Pause)?.duration ?? .zero)
     }
 

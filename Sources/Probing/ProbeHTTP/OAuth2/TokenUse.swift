@@ -89,7 +89,7 @@ final class TokenUse {
         let detail: String = result.problem == .silent ? "the token request timed out" : "the token request failed: \(result.detail)"
         guard isOverdue || !run.isScheduled else { return run.giveUp(.token("\(Self.reason): \(detail)")) }
         // A scheduled probe never reports a timeout here. Its target has accepted the connection, so this prober must not look isolated.
-        run.fail(TargetProblem(result.problem?.isAnswer == true || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
+        run.fail(TargetProblem(result.problem?.isResponse == true || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
     }
 
     private var target: String { run.hostname.isEmpty ? run.address : "\(run.address) \(run.hostname)" }

@@ -4,8 +4,9 @@ public import RaftCore
 
 /// Finds out whether a target is up only thanks to a fallback, because one of its addresses or its gzip compression is broken.
 ///
-/// Ordinary probes keep to what works, so they would not notice. The survey tracks each `Way` to reach the target: an address, or a request
-/// for gzip. At most about once a minute, it chooses an unused `Way` for a probe to try first. Such a probe is a `Visit`.
+/// Ordinary probes keep to what works, so they would not notice. The survey tracks each `Alternative` to reach the target: an address, or a
+/// request for gzip. At most about once a minute, it chooses an unused `Alternative` for a probe to try first. Such a probe is a
+/// `TrialProbe`.
 ///
 /// With an interval above 30 s, the warning takes at least six intervals. If it is about an address that refuses connections, and most
 /// nodes restart, it can stay for a day after the repair.
@@ -14,23 +15,23 @@ public struct FallbackSurvey: Sendable {
     /// had only one address has no entry.
     public private(set) var entries: [Entry] = []
     /// The changes for the event record: an address or gzip has begun to fail while the target was up, or has recovered.
-    public internal(set) var changes: [(way: Way, result: ProbeResult)] = []
+    public internal(set) var changes: [(alternative: Alternative, result: ProbeResult)] = []
     /// The name of the target's own host, and what the other targets show about IPv6. Each lookup sets them.
     var context: (name: String, ipv6: IPv6Watch)?
     private let began: MonotonicInstant
-    private var nextVisit: MonotonicInstant
+    private var nextTrial: MonotonicInstant
     /// Whether the next probe may test an unused address or gzip. That is allowed only after an ordinary probe has succeeded. So a test
     /// never delays the confirmation of a failure, and a target with a long interval still gets the ordinary probes that count for the
     /// warnings `slow` and `unreliable`.
-    private var mayVisit: Bool = false
+    private var mayStartTrial: Bool = false
     /// Whether an entry has raised the fallback warning on this prober. The warning's cause is then known, so addresses that this prober
     /// has never seen working no longer keep the warning from clearing.
     private var hasSeenCause: Bool = false
-    /// The address that the last `Visit` could not test, because the DNS response lacked it. The next probe tries it again.
-    private var missed: Way?
+    /// The address that the last `TrialProbe` could not test, because the DNS response lacked it. The next probe tries it again.
+    private var missed: Alternative?
     private var missesInARow: Int = 0
 
-    public enum Way: Equatable, Sendable {
+    public enum Alternative: Equatable, Sendable {
         case address(Hop)
         case gzip
 
@@ -40,8 +41,8 @@ public struct FallbackSurvey: Sendable {
     }
 
     public struct Entry: Sendable {
-        public let way: Way
-        /// When the last probe that tested `way` ended; nil before the first.
+        public let alternative: Alternative
+        /// When the last probe that tested `alternative` ended; nil before the first.
         public fileprivate(set) var ended: MonotonicInstant?
         public fileprivate(set) var problem: TargetProblem?
         public fileprivate(set) var certificates: ShownCertificates?
@@ -59,18 +60,18 @@ public struct FallbackSurvey: Sendable {
         /// Whether the entry's last result is a failure that the target's users would see too. Failures while the whole target is down are
         /// ignored.
         fileprivate var isSuspect: Bool = false
-        fileprivate var failedVisits: UInt8 = 0
+        fileprivate var failedTrials: UInt8 = 0
         fileprivate var isInRecord: Bool = false
 
         /// Whether this address, or gzip, has failed often enough to raise the fallback warning.
-        public var isFailing: Bool { failedVisits >= FallbackSurvey.visitsToWarn }
+        public var isFailing: Bool { failedTrials >= FallbackSurvey.trialsToWarn }
     }
 
     /// The time between two tests of unused addresses or gzip. It is a little under a minute, so that a probe which is due after exactly a
     /// minute is never too early to make the test.
     private static let spacing: Duration = .seconds(57)
     /// How many failed tests of one entry raise the fallback warning. They span two minutes, which is longer than a server's restart.
-    private static let visitsToWarn: UInt8 = 3
+    private static let trialsToWarn: UInt8 = 3
     private static let memory: Duration = .seconds(86_400)
     private static let absence: Duration = .seconds(3_600)
     /// How long an address is remembered after DNS last gave it, because DNS may give only a part of a pool at a time. The time is a little
@@ -81,7 +82,7 @@ public struct FallbackSurvey: Sendable {
     private static let maximumAbsent: Int = 64
     private static let maximumMisses: Int = 3
 
-    init(at now: MonotonicInstant) { (began, nextVisit) = (now, now + Self.spacing) }
+    init(at now: MonotonicInstant) { (began, nextTrial) = (now, now + Self.spacing) }
 
     /// The certificates of all remembered addresses.
     public var certificates: ShownCertificates? {
@@ -102,7 +103,7 @@ public struct FallbackSurvey: Sendable {
         var fresh: [NetworkAddress] = found
         var isKnownHost: Bool = false
         for position in entries.indices {
-            guard let hop = entries[position].way.hop, hop.host == host else { continue }
+            guard let hop = entries[position].alternative.hop, hop.host == host else { continue }
             isKnownHost = true
             let index: Int? = fresh.firstIndex(of: hop.address)
             entries[position].isPresent = index != nil
@@ -112,61 +113,61 @@ public struct FallbackSurvey: Sendable {
         }
         guard isKnownHost || found.count > 1 else { return }
         let isInherited: Bool = now - began < Self.addressMemory
-        entries += fresh.map { Entry(way: .address(Hop(host: host, address: $0)), isInherited: isInherited, givenAt: now) }
+        entries += fresh.map { Entry(alternative: .address(Hop(host: host, address: $0)), isInherited: isInherited, givenAt: now) }
     }
 
     /// Returns the unused address, or gzip, that the next probe should test; nil if no test is due. An entry that has begun to fail goes
     /// first, so that its warning does not wait until all other addresses have been tested.
     ///
     /// - Parameter winners: the addresses that the ordinary probes use, which need no test.
-    mutating func takeVisit(besides winners: [Hop], at now: MonotonicInstant) -> Way? {
-        guard mayVisit else { return nil }
-        if let way = missed.take() { return way }
-        guard now >= nextVisit else { return nil }
+    mutating func takeTrial(besides winners: [Hop], at now: MonotonicInstant) -> Alternative? {
+        guard mayStartTrial else { return nil }
+        if let alternative = missed.take() { return alternative }
+        guard now >= nextTrial else { return nil }
         let others: [Int] = entries.indices.filter { position in
             // Include addresses that DNS gave recently but not last time. If DNS responses alternate in step with the probes, the same
             // address could otherwise be absent whenever a test is due.
             let isExpected: Bool = entries[position].isPresent || now - entries[position].givenAt < Self.spacing
-            return isExpected && entries[position].way.hop.map(winners.contains) != true
+            return isExpected && entries[position].alternative.hop.map(winners.contains) != true
         }
         guard let position = others.last(where: { entries[$0].isSuspect && !entries[$0].isFailing }) ?? others.first else { return nil }
         let entry: Entry = entries.remove(at: position)
         entries.append(entry)
-        (mayVisit, nextVisit) = (false, now + Self.spacing)
-        return entry.way
+        (mayStartTrial, nextTrial) = (false, now + Self.spacing)
+        return entry.alternative
     }
 
     /// Records the result of testing an unused address or gzip. If DNS did not give the address, the next few probes try again.
     ///
     /// - Parameter verdict: the result of the whole probe, which may have fallen back to an ordinary run.
-    mutating func record(visit result: ProbeResult, of way: Way, verdict: ProbeResult) {
-        let looksAgain: Bool = result.isSuccess && !way.isTaken(by: result) && missesInARow < Self.maximumMisses
-        (missed, missesInARow) = looksAgain ? (way, missesInARow + 1) : (nil, 0)
-        guard way.hop.map(result.judgedHops(beside: verdict).contains) ?? true else { return }
-        record(result, of: way, isUp: verdict.isSuccess, isVisit: true)
+    mutating func record(trial result: ProbeResult, of alternative: Alternative, verdict: ProbeResult) {
+        let looksAgain: Bool = result.isSuccess && !alternative.isTaken(by: result) && missesInARow < Self.maximumMisses
+        (missed, missesInARow) = looksAgain ? (alternative, missesInARow + 1) : (nil, 0)
+        guard alternative.hop.map(result.judgedHops(beside: verdict).contains) ?? true else { return }
+        record(result, of: alternative, isUp: verdict.isSuccess, isTrial: true)
     }
 
     /// Updates the entry of an address, or of gzip, with the result of a run that used it.
     ///
     /// - Parameter isUp: whether the probe as a whole has succeeded.
-    mutating func record(_ result: ProbeResult, of way: Way, isUp: Bool, isVisit: Bool = false) {
-        guard result.obstacle == nil, let position = entries.firstIndex(where: { $0.way == way }) else { return }
+    mutating func record(_ result: ProbeResult, of alternative: Alternative, isUp: Bool, isTrial: Bool = false) {
+        guard result.obstacle == nil, let position = entries.firstIndex(where: { $0.alternative == alternative }) else { return }
         var entry: Entry = entries[position]
         entry.failingSince = result.isSuccess ? nil : entry.failingSince ?? result.ended
         let culprit: IPv6Watch.Culprit = culprit(of: result, at: entry, isUp: isUp)
         (entry.ended, entry.problem) = (result.ended, result.problem)
         // Keep the certificate of a server that is briefly down, because the server will come back with the same one.
         let isAway: Bool = !result.isSuccess && entry.workedAt.map { result.ended - $0 < Self.absence } == true
-        if way != .gzip { entry.certificates = result.certificates ?? (isAway ? entry.certificates : nil) }
+        if alternative != .gzip { entry.certificates = result.certificates ?? (isAway ? entry.certificates : nil) }
         entry.isOutOfReach = culprit == .prober
         if result.isSuccess { entry.workedAt = result.ended }
         if isUp || result.isSuccess {
             entry.isSuspect = Self.counts(result, against: entry)
-            let limit: UInt8 = culprit == .undecided && !entry.isFailing ? Self.visitsToWarn - 1 : Self.visitsToWarn
-            entry.failedVisits = entry.isSuspect ? min(entry.failedVisits + (isVisit ? 1 : 0), limit) : 0
+            let limit: UInt8 = culprit == .undecided && !entry.isFailing ? Self.trialsToWarn - 1 : Self.trialsToWarn
+            entry.failedTrials = entry.isSuspect ? min(entry.failedTrials + (isTrial ? 1 : 0), limit) : 0
             if entry.isInRecord ? result.isSuccess : entry.isSuspect {
                 entry.isInRecord.toggle()
-                changes.append((way, result))
+                changes.append((alternative, result))
             }
         }
         hasSeenCause = hasSeenCause || entry.isFailing
@@ -174,23 +175,23 @@ public struct FallbackSurvey: Sendable {
     }
 
     mutating func conclude(_ verdict: ProbeResult, avoidsGzip: Bool) {
-        mayVisit = verdict.isSuccess && !verdict.isVisit
+        mayStartTrial = verdict.isSuccess && !verdict.isTrial
         if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
         if verdict.isSuccess { for hop in verdict.route { record(verdict, of: .address(hop), isUp: true) } }
         // Mark the hosts that this probe was not redirected to as absent. A failed probe may just have stopped early, so its route is used
         // only if the entries pile up, as with a site that redirects to a new name each time.
         if verdict.isSuccess || entries.count > Self.maximumAbsent { leaveHosts(outside: verdict.route) }
         forget(at: verdict.ended)
-        guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }
-        guard !avoidsGzip else { return entries.append(Entry(way: .gzip, isInherited: true, givenAt: verdict.ended)) }
+        guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.alternative == .gzip }) else { return }
+        guard !avoidsGzip else { return entries.append(Entry(alternative: .gzip, isInherited: true, givenAt: verdict.ended)) }
         record(verdict, of: .gzip, isUp: true)
-        entries.removeAll { $0.way == .gzip }
+        entries.removeAll { $0.alternative == .gzip }
     }
 
     /// Marks the addresses of a host as absent if the probes are no longer redirected to it, so that they are no longer tested.
     private mutating func leaveHosts(outside route: [Hop]) {
         for position in entries.indices {
-            guard let host = entries[position].way.hop?.host else { continue }
+            guard let host = entries[position].alternative.hop?.host else { continue }
             if !route.contains(where: { $0.host == host }) { entries[position].isPresent = false }
         }
     }
@@ -198,15 +199,15 @@ public struct FallbackSurvey: Sendable {
     private mutating func forget(at now: MonotonicInstant) {
         guard entries.contains(where: { !$0.isPresent }) else { return }
         let spare: [Entry] = entries.filter { !$0.isPresent && !$0.isSuspect }.sorted { $0.givenAt > $1.givenAt }
-        let surplus: [Way] = spare.dropFirst(Self.maximumAbsent).map(\.way)
-        entries.removeAll { !$0.isPresent && (now - $0.givenAt >= Self.addressMemory || surplus.contains($0.way)) }
-        let hops: [Hop] = entries.compactMap(\.way.hop)
-        entries.removeAll { entry in entry.way.hop.map { own in hops.count { $0.host == own.host } == 1 } ?? false }
+        let surplus: [Alternative] = spare.dropFirst(Self.maximumAbsent).map(\.alternative)
+        entries.removeAll { !$0.isPresent && (now - $0.givenAt >= Self.addressMemory || surplus.contains($0.alternative)) }
+        let hops: [Hop] = entries.compactMap(\.alternative.hop)
+        entries.removeAll { entry in entry.alternative.hop.map { own in hops.count { $0.host == own.host } == 1 } ?? false }
     }
 
     /// Whose fault a failure is. The prober can be at fault only if an IPv6 address times out or is unreachable.
     private func culprit(of result: ProbeResult, at entry: Entry, isUp: Bool) -> IPv6Watch.Culprit {
-        guard let hop = entry.way.hop, hop.address.isIPv6, let kind = result.problem?.kind else { return .target }
+        guard let hop = entry.alternative.hop, hop.address.isIPv6, let kind = result.problem?.kind else { return .target }
         let hasSentRequest: Bool = ["processing", "transfer"].contains(result.phases.last?.name)
         guard kind == .unreachable || (kind == .silent && !hasSentRequest) else { return .target }
         var culprit: IPv6Watch.Culprit = .target
@@ -222,7 +223,7 @@ public struct FallbackSurvey: Sendable {
         guard let problem = result.problem, !result.isBlemish, !entry.isOutOfReach else { return false }
         if [.status, .certificate, .malformed].contains(problem.kind) { return true }
         // A timeout does not count against gzip, because working compression also delays a streamed response.
-        if entry.way == .gzip { return problem.kind == .closed }
+        if entry.alternative == .gzip { return problem.kind == .closed }
         // Other failures count only if the address has worked within the last day. Otherwise it may be a standby server, which never
         // responds, or whose port forwarder closes the connection.
         return entry.workedAt.map { result.ended - $0 < memory } ?? false
@@ -230,7 +231,7 @@ public struct FallbackSurvey: Sendable {
 
     /// Whether an address that does not respond may have worked within the last day, before this prober's start.
     private func mayHaveWorked(_ entry: Entry) -> Bool {
-        guard !hasSeenCause, entry.isInherited, entry.way != .gzip, entry.workedAt == nil, !entry.isOutOfReach else { return false }
+        guard !hasSeenCause, entry.isInherited, entry.alternative != .gzip, entry.workedAt == nil, !entry.isOutOfReach else { return false }
         return (entry.ended ?? began) - began < Self.memory
     }
 }

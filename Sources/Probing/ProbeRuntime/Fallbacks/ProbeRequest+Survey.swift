@@ -29,18 +29,18 @@ extension ProbeRequest {
         }
     }
 
-    func takeVisit(on loop: IOLoop) -> FallbackSurvey.Way? {
+    func takeTrial(on loop: IOLoop) -> FallbackSurvey.Alternative? {
         lessons.withLock { lessons in
             guard lessons.survey != nil else { return nil }
             let winners: [Hop] = lessons.lastWinners
-            return lessons.survey?.takeVisit(besides: winners, at: MonotonicInstant(nanoseconds: loop.now))
+            return lessons.survey?.takeTrial(besides: winners, at: MonotonicInstant(nanoseconds: loop.now))
         }
     }
 
-    func record(visit result: ProbeResult, of way: FallbackSurvey.Way, verdict: ProbeResult) {
+    func record(trial result: ProbeResult, of alternative: FallbackSurvey.Alternative, verdict: ProbeResult) {
         lessons.withLock { lessons in
-            lessons.survey?.record(visit: result, of: way, verdict: verdict)
-            if way == .gzip, result.isSuccess { lessons.compression = CompressionChoice() }
+            lessons.survey?.record(trial: result, of: alternative, verdict: verdict)
+            if alternative == .gzip, result.isSuccess { lessons.compression = CompressionChoice() }
         }
     }
 }

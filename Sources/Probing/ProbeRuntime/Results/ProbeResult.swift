@@ -7,8 +7,8 @@ import Redaction
 /// How one probe ended, and what it measured.
 public struct ProbeResult: Sendable {
     public var outcome: Outcome
-    /// Whether the probe first tried an address or a compression that the target's other probes avoid (see `Visit`).
-    public internal(set) var isVisit: Bool = false
+    /// Whether the probe first tried an address or a compression that the target's other probes avoid (see `TrialProbe`).
+    public internal(set) var isTrial: Bool = false
     /// Whether the failure is one that browsers overlook, such as a damaged end of a compressed body.
     var isBlemish: Bool = false
     public var loginObstacle: LoginObstacle?

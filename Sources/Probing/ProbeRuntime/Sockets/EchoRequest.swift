@@ -28,7 +28,7 @@ struct EchoRequest {
     ///
     /// - Parameter isRaw: whether the packet comes from a raw socket, which includes the IPv4 header. On a datagram socket, the kernel
     ///   chooses and checks the identifier.
-    func isAnswered(by packet: ArraySlice<UInt8>, isRaw: Bool) -> Bool {
+    func matchesReply(_ packet: ArraySlice<UInt8>, isRaw: Bool) -> Bool {
         let reply = packet.dropFirst(isRaw && !isIPv6 ? Int((packet.first ?? 0) & 15) * 4 : 0)
         let start = isRaw ? 4 : 6
         return reply.first == (isIPv6 ? 129 : 0) && reply.dropFirst(start) == bytes[start...]

@@ -32,7 +32,7 @@ extension ProbeRun {
             socket.onEvents = { [self] _ in
                 // A raw socket also gets the errors of other requests to this address, so errors decide nothing.
                 guard let (count, hopLimit) = receiveEcho(from: socket) else { return }
-                guard request.isAnswered(by: worker.scratch[..<count], isRaw: isRaw) else { return }
+                guard request.matchesReply(worker.scratch[..<count], isRaw: isRaw) else { return }
                 traffic.receivedBytes += request.bytes.count
                 then(hopLimit)
             }

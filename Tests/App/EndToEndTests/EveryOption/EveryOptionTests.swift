@@ -221,17 +221,17 @@ extension EndToEnd {
                 let numbers = try await subject.numbers()
                 return numbers.value("quorum_member_up", ["member": subject.target, "rack": "r1"]) == 1 ? numbers : nil
             }
-            let founders = try await numbers(of: cluster.node("a"))
+            let bootstrapMembers = try await numbers(of: cluster.node("a"))
             // The founders have findings if the machine of the test is short of disk space. Decisions depend on the moment.
-            let names = Set((own.all + founders.all).map(\.name)).subtracting([
+            let names = Set((own.all + bootstrapMembers.all).map(\.name)).subtracting([
                 "quorum_finding", "quorum_finding_due", "quorum_page_waiting", "quorum_alert_due",
             ])
             let missing = Catalog.all.map(\.name).filter { !names.contains($0) && !names.contains($0 + "_count") }
             #expect(Set(missing) == EveryOption.absent, "\(missing)")
             #expect(own.matching("quorum_probe_success").isEmpty, "it was told not to measure its machine")
             #expect(
-                founders.matching("quorum_probe_success").count == 5
-                    && founders.matching("quorum_probe_success").allSatisfy { $0.value == 1 })
+                bootstrapMembers.matching("quorum_probe_success").count == 5
+                    && bootstrapMembers.matching("quorum_probe_success").allSatisfy { $0.value == 1 })
             for peer in ["a", "b"] {
                 for name in [
                     "quorum_link_up", "quorum_link_rtt_seconds", "quorum_transport_sent_bytes_total",
@@ -277,21 +277,21 @@ extension EndToEnd {
 
         /// While a scrape waits for a proof that cannot come, it has the only place. It waits for an election timeout.
         private func checkTheLimitOfRequests(_ subject: SubjectNode, _ cluster: HarnessCluster) async throws {
-            let founders = cluster.nodes(except: subject.process)
-            defer { for node in founders { node.signal(SIGCONT) } }
+            let bootstrapMembers = cluster.nodes(except: subject.process)
+            defer { for node in bootstrapMembers { node.signal(SIGCONT) } }
             // On a busy machine, the scrape may begin late, and end before another request has come. By then the node leads no more.
             let (answer, waited) = try await eventually("a request that is refused", within: .hangLimit) {
-                for node in founders { node.signal(SIGCONT) }
+                for node in bootstrapMembers { node.signal(SIGCONT) }
                 try await subject.lead()
-                for node in founders { node.signal(SIGSTOP) }
+                for node in bootstrapMembers { node.signal(SIGSTOP) }
                 let began = ContinuousClock.now
-                async let unproven = subject.request("/cluster/metrics")
+                async let unconfirmed = subject.request("/cluster/metrics")
                 var isRefused = false
                 while !isRefused, began.duration(to: .now) < .seconds(1) {
                     isRefused = try await subject.request("/http_sd").status == 503
                 }
                 if isRefused { #expect(try await subject.request("/-/healthy").status == 200) }
-                let answer = try await unproven
+                let answer = try await unconfirmed
                 return isRefused ? (answer, began.duration(to: .now)) : nil
             }
             #expect(answer.status == 503 && waited > .milliseconds(1_400), "\(answer.status) after \(waited)")
@@ -306,9 +306,9 @@ extension EndToEnd {
             try await eventually("contact with the founders", within: .hangLimit, every: .milliseconds(100)) {
                 try await subject.document(StatusDocument.self, "/api/v1/status").failureTolerance == 1 ? () : nil
             }
-            let founders = cluster.nodes(except: subject.process)
-            for node in founders { node.signal(SIGSTOP) }
-            defer { for node in founders { node.signal(SIGCONT) } }
+            let bootstrapMembers = cluster.nodes(except: subject.process)
+            for node in bootstrapMembers { node.signal(SIGSTOP) }
+            defer { for node in bootstrapMembers { node.signal(SIGCONT) } }
             #expect(try await subject.request("/-/ready").status == 200)
             subject.process.signal(SIGTERM)
             try await eventually("not ready while it stops", within: .hangLimit, every: .milliseconds(20)) {

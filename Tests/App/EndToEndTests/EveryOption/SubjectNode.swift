@@ -66,12 +66,12 @@ struct SubjectNode {
         let page = "http://127.0.0.1:\(cluster.node("a").webPort)/-/healthy"
         try Data("- targets: [\"\(page)\"]\n  labels: {rack: r1}\n".utf8).write(to: URL(filePath: servers))
         target = page
-        let founders = cluster.nodes(except: process).map(\.clusterAddress).joined(separator: ",")
+        let bootstrapMembers = cluster.nodes(except: process).map(\.clusterAddress).joined(separator: ",")
         flags =
             hosts.map { "--web.listen-address=\($0):\(cluster.node("d").webPort)" } + [
                 "--admin.socket=\(socket)", "--cluster.name=test", "--cluster.member=\(SubjectNode.name)",
                 "--cluster.listen-address=0.0.0.0:\(process.clusterPort)", "--cluster.allow-plaintext",
-                "--cluster.advertise-address=\(process.clusterAddress)", "--cluster.join=\(founders)",
+                "--cluster.advertise-address=\(process.clusterAddress)", "--cluster.join=\(bootstrapMembers)",
                 "--storage.path=\(process.storagePath)", "--debug.record=\(recording)", "--config.file=\(configuration)",
                 "--watch.file=\(servers)",
             ]

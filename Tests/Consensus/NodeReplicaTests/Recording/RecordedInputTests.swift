@@ -97,7 +97,8 @@ import Testing
             .said(by: NodeID(4), waitsToHeal: true), .said(by: NodeID(4), waitsToHeal: false),
             .linkOpened(NodeID(4), boot: BootID(.max), direction: .outbound), .linkClosed(NodeID(4), boot: BootID(9), direction: .inbound),
             .dialRefused(NodeID(4)), .sample(sample), .written(WriteNumber(12), duration: .microseconds(900)), .deadline,
-            .proofRequested(ticket: 1), .proofAbandoned(ticket: 300), .requestAbandoned(ticket: .max), .bootstrap(membership),
+            .leadershipCheckRequested(ticket: 1), .leadershipCheckAbandoned(ticket: 300), .requestAbandoned(ticket: .max),
+            .bootstrap(membership),
             .changeMembership(.replace(NodeID(3), with: member), ticket: 5), .changeMembership(.promote(NodeID(3)), ticket: 6),
             .join(member, ticket: 7), .transferLeadership(nil, ticket: 8), .transferLeadership(NodeID(2), ticket: 9), .stopping,
         ]

@@ -138,7 +138,7 @@ import Testing
         for milliseconds in Int64(2)..<8 {
             var next: [ReplicaEffect] = []
             for case .write(let batch) in due { next += take(.input(.written(batch.number, duration: .microseconds(70))), milliseconds) }
-            due = next + take(.input(.proofRequested(ticket: UInt64(milliseconds))), milliseconds)
+            due = next + take(.input(.leadershipCheckRequested(ticket: UInt64(milliseconds))), milliseconds)
         }
         recording.bytes += encoder.end(.stopped)
         recording.starts.append(recording.bytes.count)

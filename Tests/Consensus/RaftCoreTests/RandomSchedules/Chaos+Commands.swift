@@ -5,7 +5,7 @@
 extension Chaos {
     mutating func command() {
         if happens(plan.propose) { propose(at: anyLeader()) }
-        if happens(plan.read) { _ = cluster.requestProof(anyLeader()) }
+        if happens(plan.read) { _ = cluster.requestLeadershipCheck(anyLeader()) }
         if happens(plan.change) { changeMembers(at: anyLeader()) }
         if happens(plan.transfer), cluster.transfer(anyLeader(), to: happens(500) ? nil : anyone()) { counts[.transfers] += 1 }
         if happens(plan.compact) {

@@ -107,7 +107,7 @@ struct Chaos {
     /// Counts what the nodes have done, and strikes just after it.
     private mutating func react() {
         for position in cluster.hosts.indices {
-            counts[.reads] += exchange(&cluster.hosts[position].proofs, with: []).count { $0.result != .leadershipLost }
+            counts[.reads] += exchange(&cluster.hosts[position].leadershipChecks, with: []).count { $0.result != .leadershipLost }
             for fact in exchange(&cluster.hosts[position].facts, with: []) {
                 switch fact {
                 case .becameLeader:
@@ -126,7 +126,7 @@ struct Chaos {
         guard let term = cluster.checker.committed.last?.term, term != lastCommittedTerm else { return }
         lastCommittedTerm = term
         // A deposed leader that does not know it yet must prove nothing.
-        if happens(plan.ambush) { for number in everyone { _ = cluster.requestProof(number) } }
+        if happens(plan.ambush) { for number in everyone { _ = cluster.requestLeadershipCheck(number) } }
     }
 
     // MARK: Draws

@@ -55,8 +55,8 @@ struct Cluster {
         var captured: Snapshot?
         var seenCommit = LogIndex.zero
         /// Requests for proof, with what was committed when they were made.
-        var proofsAsked: [(id: ProofID, committed: Int, read: Int)] = []
-        var proofs: [ProofAnswer] = []
+        var proofsAsked: [(id: LeadershipCheckID, committed: Int, read: Int)] = []
+        var leadershipChecks: [LeadershipCheckResult] = []
         var facts: [RaftFact] = []
         var probes: [NodeID] = []
         /// By how much its clock has run further than the cluster's.
@@ -128,7 +128,7 @@ struct Cluster {
         hosts[position].writes = []
         hosts[position].node = nil
         hosts[position].proofsAsked = []
-        hosts[position].proofs = []
+        hosts[position].leadershipChecks = []
         hosts[position].facts = []
         hosts[position].captured = nil
     }
@@ -173,15 +173,17 @@ struct Cluster {
     }
 
     /// Asks for a proof; tells whether the node took the request.
-    mutating func requestProof(_ number: UInt64) -> Bool { provingLeadership(number)?.success != nil }
+    mutating func requestLeadershipCheck(_ number: UInt64) -> Bool { provingLeadership(number)?.success != nil }
 
     /// Nil when the node is down, and otherwise what it answers.
-    mutating func provingLeadership(_ number: UInt64) -> Result<ProofID, ProofRefusal>? {
+    mutating func provingLeadership(_ number: UInt64) -> Result<LeadershipCheckID, LeadershipCheckRefusal>? {
         let position = position(number)
         let committed = checker.committed.count
         checker.promises?.reads += 1
-        let answer: Result<ProofID, ProofRefusal>? = input(position) { node, now in
-            do throws(ProofRefusal) { return .success(try node.requestProof(now: now)) } catch { return .failure(error) }
+        let answer: Result<LeadershipCheckID, LeadershipCheckRefusal>? = input(position) { node, now in
+            do throws(LeadershipCheckRefusal) { return .success(try node.requestLeadershipCheck(now: now)) } catch {
+                return .failure(error)
+            }
         }
         if case .success(let id) = answer {
             hosts[position].proofsAsked.append((id, committed, checker.promises?.reads ?? 0))
@@ -285,8 +287,8 @@ struct Cluster {
                 checker.noteApplied(ready.committed, at: hosts[position])
                 apply(ready.committed, at: position)
             }
-            hosts[position].proofs += ready.proofs
-            if !ready.proofs.isEmpty { settleProofs(position) }
+            hosts[position].leadershipChecks += ready.leadershipChecks
+            if !ready.leadershipChecks.isEmpty { settleProofs(position) }
         }
         checkCommit(position)
         if let node = hosts[position].node {
@@ -339,7 +341,7 @@ struct Cluster {
     }
 
     private mutating func settleProofs(_ position: Int) {
-        let answers = hosts[position].proofs
+        let answers = hosts[position].leadershipChecks
         for answer in answers {
             guard let place = hosts[position].proofsAsked.firstIndex(where: { $0.id == answer.id }) else { continue }
             let asked = hosts[position].proofsAsked.remove(at: place)

@@ -99,8 +99,8 @@ extension SafetyChecker {
     }
 
     /// A majority has followed the leader since the read was requested.
-    mutating func noteConfirmation(ofRead read: Int, _ answer: ProofAnswer, at host: Cluster.Host) {
-        guard let promises, case .proven(_, let term) = answer.result else { return }
+    mutating func noteConfirmation(ofRead read: Int, _ answer: LeadershipCheckResult, at host: Cluster.Host) {
+        guard let promises, case .confirmed(_, let term) = answer.result else { return }
         let isConfirmed = hasMajority(at: host) { $0 == host.id || promises.confirmations[Ballot(voter: $0, term: term)] ?? 0 >= read }
         if !isConfirmed { fail("\(host.id) proves term \(term), which no majority has confirmed since the request") }
     }

@@ -144,8 +144,8 @@ struct SafetyChecker {
     // MARK: Reads
 
     /// A proof covers everything committed before it was asked for, by anyone.
-    mutating func noteProof(_ answer: ProofAnswer, committedWhenAsked: Int, at id: NodeID) {
-        guard case .proven(let readIndex, let term) = answer.result else { return }
+    mutating func noteProof(_ answer: LeadershipCheckResult, committedWhenAsked: Int, at id: NodeID) {
+        guard case .confirmed(let readIndex, let term) = answer.result else { return }
         if readIndex.rawValue < committedWhenAsked {
             fail("\(id) proved term \(term) at \(readIndex) when \(committedWhenAsked) was committed before the request")
         }

@@ -9,7 +9,7 @@ struct Bench {
     /// Handed out and not yet confirmed.
     private(set) var writes: [StorageWrite] = []
     private(set) var committed: [LogEntry] = []
-    private(set) var proofs: [ProofAnswer] = []
+    private(set) var leadershipChecks: [LeadershipCheckResult] = []
     var facts: [RaftFact] = []
     var probes: [NodeID] = []
 
@@ -75,9 +75,9 @@ struct Bench {
         try node.bootstrap(membership, now: now)
     }
 
-    mutating func requestProof() throws(ProofRefusal) -> ProofID {
+    mutating func requestLeadershipCheck() throws(LeadershipCheckRefusal) -> LeadershipCheckID {
         defer { collect() }
-        return try node.requestProof(now: now)
+        return try node.requestLeadershipCheck(now: now)
     }
 
     mutating func transfer(to target: UInt64?) throws(TransferRefusal) {
@@ -165,7 +165,7 @@ struct Bench {
             sent += ready.messages
             if let write = ready.write { writes.append(write) }
             committed += ready.committed
-            proofs += ready.proofs
+            leadershipChecks += ready.leadershipChecks
             facts += ready.facts
             probes += ready.probes
         }

@@ -26,7 +26,9 @@ struct Bounds {
         if inspection.writesInFlight > RaftNode.maximumWritesInFlight + 64 {
             throw Violation("bounds", "\(id) has \(inspection.writesInFlight) writes in flight")
         }
-        if inspection.proofsWaiting > RaftNode.maximumProofs { throw Violation("bounds", "\(id): \(inspection.proofsWaiting) proofs wait") }
+        if inspection.leadershipChecksWaiting > RaftNode.maximumLeadershipChecks {
+            throw Violation("bounds", "\(id): \(inspection.leadershipChecksWaiting) proofs wait")
+        }
         if effects > Bounds.maximumEffects { throw Violation("bounds", "\(id) answered one input with \(effects) effects") }
     }
 

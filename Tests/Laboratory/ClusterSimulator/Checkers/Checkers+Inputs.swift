@@ -30,7 +30,7 @@ extension Checkers {
             rounds.delivered(message, from: sender, to: id, voters: voters())
             evidence.delivered(message, health, from: sender, to: id, term: term, local: local)
             targets.evidence.delivered(message, health, from: sender, to: id, term: term, local: local)
-        case .proofRequested(let ticket): rounds.requested(ticket: ticket, at: event)
+        case .leadershipCheckRequested(let ticket): rounds.requested(ticket: ticket, at: event)
         case .targetsObserved(let report): targets.evidence.observed(report, by: id, leading: term, local: local)
         default: return
         }
@@ -40,7 +40,7 @@ extension Checkers {
     ///
     /// - Parameters:
     ///   - writing: how long its disk has been writing; nil when it is not.
-    mutating func answered(
+    mutating func responded(
         _ input: ReplicaInput, _ effects: [ReplicaEffect], by id: NodeID, to after: Machine.Standing, _ node: SimulatedNode,
         local: MonotonicInstant, writing: Duration?
     ) throws(Violation) {
@@ -66,7 +66,7 @@ extension Checkers {
         let leader = ChangeGuards.Leader(
             id: id, standing: standing, membership: membership, local: local, isTransferring: node.inspection.isTransferring,
             isWriting: isWriting, lost: ledger.configurations.lost, lags: lags(of: id, standing, node, local: local))
-        for case .answerRequest(let ticket, let outcome) in effects {
+        for case .respondToRequest(let ticket, let outcome) in effects {
             switch (input, outcome) {
             case (.changeMembership(let change, ticket), .membershipRefused(let reason)):
                 try guards.refused(change, reason, by: leader, node, rounds)

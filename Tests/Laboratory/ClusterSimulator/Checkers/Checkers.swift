@@ -55,8 +55,8 @@ struct Checkers {
     var bounds: Bounds
     var detector: DetectorOracle
 
-    init(founding: Membership, _ configuration: ReplicaConfiguration, members: Int, _ plan: RunPlan) {
-        ledger = Ledger(founding: founding)
+    init(bootstrapping: Membership, _ configuration: ReplicaConfiguration, members: Int, _ plan: RunPlan) {
+        ledger = Ledger(bootstrapping: bootstrapping)
         bounds = Bounds(limits: configuration.raft.limits)
         honesty = ObserverHonesty(configuration.observer)
         targets.evidence.freshness = configuration.targetSet.second * 3

@@ -20,7 +20,7 @@ struct ConfigurationLedger {
         var membership: Membership
     }
 
-    init(founding: Membership) { history = [Placed(index: 0, term: 0, membership: founding)] }
+    init(bootstrapping: Membership) { history = [Placed(index: 0, term: 0, membership: bootstrapping)] }
 
     /// The newest committed one.
     var committed: Membership { history.last?.membership ?? Membership(clusterID: ClusterID(high: 0, low: 0), members: []) }

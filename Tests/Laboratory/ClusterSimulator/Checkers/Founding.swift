@@ -4,15 +4,15 @@ import RaftCore
 enum Founding {
     /// - Parameter isReplaced: whether the founding node is connected with another incarnation of a founder.
     static func check(
-        _ founders: [Membership.Member], against initial: Membership, by id: NodeID, _ ledger: Ledger,
+        _ bootstrapMembers: [Membership.Member], against initial: Membership, by id: NodeID, _ ledger: Ledger,
         isReplaced: (Membership.Member) -> Bool
     ) throws(Violation) {
         // One that was wiped before the founding is another incarnation by now.
-        let missing = initial.members.filter { member in !founders.contains { $0.name == member.name } }
-        guard missing.isEmpty, founders.count == initial.members.count else {
-            throw Violation("founding", "\(id) founds a cluster without \(missing.map(\.name)), with \(founders.map(\.name))")
+        let missing = initial.members.filter { member in !bootstrapMembers.contains { $0.name == member.name } }
+        guard missing.isEmpty, bootstrapMembers.count == initial.members.count else {
+            throw Violation("founding", "\(id) founds a cluster without \(missing.map(\.name)), with \(bootstrapMembers.map(\.name))")
         }
-        if let old = founders.first(where: isReplaced) {
+        if let old = bootstrapMembers.first(where: isReplaced) {
             throw Violation("founding", "\(id) founds a cluster with \(old.id) as \(old.name), whose successor has answered")
         }
         guard ledger.committed.isEmpty else {

@@ -42,7 +42,8 @@ struct ObserverHonesty {
             let last: MonotonicInstant = ears.heard[peer]?.tookPartUntil ?? ears.heard[peer]?.contact?.at ?? ears.startedAt
             observers[id]?.heard[peer, default: Heard()].tookPartUntil = waitsToHeal ? last : nil
         case .dialRefused(let peer): observers[id]?.heard[peer, default: Heard()].refused = true
-        case .linkClosed, .sample, .written, .deadline, .proofRequested, .proofAbandoned, .bootstrap, .changeMembership, .join,
+        case .linkClosed, .sample, .written, .deadline, .leadershipCheckRequested, .leadershipCheckAbandoned, .bootstrap, .changeMembership,
+            .join,
             .transferLeadership, .requestAbandoned, .targetsObserved, .changeTargetSet, .snapshotEncoded, .heldBack, .released, .stopping,
             .greeted,
             .finished, .slept, .leaderAbandoned:

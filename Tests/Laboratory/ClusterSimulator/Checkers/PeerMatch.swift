@@ -8,7 +8,7 @@ struct PeerMatch {
     /// What a leader takes for replicated to a peer while an answer of an earlier term is handed to it.
     struct Stale {
         let peer: NodeID
-        let answered: Term
+        let responded: Term
         let match: LogIndex?
     }
 
@@ -16,7 +16,7 @@ struct PeerMatch {
     func handedIn(_ input: ReplicaInput, _ standing: Machine.Standing, _ replica: SimulatedNode) -> Stale? {
         guard standing.isLeader, case .received(let message, _, let peer) = input, message.term < standing.term else { return nil }
         switch message.body {
-        case .appendReply, .snapshotReply: return Stale(peer: peer, answered: message.term, match: replica.inspectedMatch(of: peer))
+        case .appendReply, .snapshotReply: return Stale(peer: peer, responded: message.term, match: replica.inspectedMatch(of: peer))
         default: return nil
         }
     }
@@ -31,14 +31,15 @@ struct PeerMatch {
             guard match == stale.match else {
                 throw Violation(
                     "peer-match",
-                    "\(id) leads term \(standing.term); an answer of \(stale.peer) in term \(stale.answered) moves it to \(match ?? .zero)")
+                    "\(id) leads term \(standing.term); an answer of \(stale.peer) in term \(stale.responded) moves it to \(match ?? .zero)"
+                )
             }
         } else if case .appendReply = message.body {
-            try answered(id, by: peer, standing, replica, ledger)
+            try responded(id, by: peer, standing, replica, ledger)
         }
     }
 
-    private func answered(_ id: NodeID, by peer: NodeID, _ standing: Machine.Standing, _ replica: SimulatedNode, _ ledger: Ledger)
+    private func responded(_ id: NodeID, by peer: NodeID, _ standing: Machine.Standing, _ replica: SimulatedNode, _ ledger: Ledger)
         throws(Violation)
     {
         guard let match = replica.inspectedMatch(of: peer), let term = replica.inspectedTerm(at: match) else { return }

@@ -17,7 +17,7 @@ struct ProofRounds {
         var acknowledged = NodeMap<Round>()
         var heard: NodeMap<MonotonicInstant> = NodeMap()
         /// The newest event such that a round sent then was acknowledged by a majority.
-        var proven = -1
+        var confirmed = -1
     }
 
     /// When a round was sent: as which event, and by the leader's own clock.
@@ -63,11 +63,11 @@ struct ProofRounds {
     private mutating func recount(_ id: NodeID, voters: [NodeID]) {
         guard let leading = leaders[id] else { return }
         let events = voters.map { $0 == id ? leading.newest.event : leading.acknowledged[$0]?.event ?? -1 }
-        leaders[id]?.proven = max(leading.proven, Quorum.reached(events) ?? -1)
+        leaders[id]?.confirmed = max(leading.confirmed, Quorum.reached(events) ?? -1)
     }
 
     /// A request is answered, successfully or not.
-    mutating func answered(
+    mutating func responded(
         _ id: NodeID, ticket: UInt64, isProven: Bool, term: Term, voters: [NodeID], at event: Int
     ) throws(Violation) {
         guard let requested = requests.removeValue(forKey: ticket), isProven else { return }
@@ -75,7 +75,7 @@ struct ProofRounds {
             throw Violation("proof-round", "\(id) serves a view of term \(term), in which it sent no heartbeat")
         }
         recount(id, voters: voters)
-        guard voters != [id], leaders[id]?.proven ?? -1 < requested else { return }
+        guard voters != [id], leaders[id]?.confirmed ?? -1 < requested else { return }
         throw Violation(
             "proof-round",
             "\(id) serves at event \(event) what was asked at event \(requested); no later round was acknowledged by a majority")

@@ -27,7 +27,7 @@ struct RequestOracle {
     /// The operator has stopped waiting.
     mutating func gaveUp(ticket: UInt64) { requests[ticket] = nil }
 
-    mutating func answered(
+    mutating func responded(
         _ id: NodeID, ticket: UInt64, _ outcome: OperatorOutcome, _ ledger: Ledger
     ) throws(Violation) -> News {
         guard let request = requests.removeValue(forKey: ticket) else {

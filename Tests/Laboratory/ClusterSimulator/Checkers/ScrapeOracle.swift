@@ -69,14 +69,15 @@ struct ScrapeOracle {
     mutating func gaveUp(ticket: UInt64) { requests[ticket] = nil }
 
     /// - Returns: what was served, if anything was.
-    mutating func answered(
-        _ id: NodeID, ticket: UInt64, _ outcome: ProofOutcome, local: MonotonicInstant, limit: Duration, canonical: ClusterHealthView?,
+    mutating func responded(
+        _ id: NodeID, ticket: UInt64, _ outcome: LeadershipCheckOutcome, local: MonotonicInstant, limit: Duration,
+        canonical: ClusterHealthView?,
         leader: (Term) -> NodeID?, _ ledger: Ledger
     ) throws(Violation) -> Served? {
         guard let request = requests.removeValue(forKey: ticket) else {
             throw Violation("scrape", "\(id) answered ticket \(ticket), which nobody holds")
         }
-        guard case .proven(let snapshot) = outcome else {
+        guard case .confirmed(let snapshot) = outcome else {
             refused += 1
             return nil
         }

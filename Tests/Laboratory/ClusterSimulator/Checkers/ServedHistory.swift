@@ -28,10 +28,10 @@ struct ServedHistory {
 
     mutating func gaveUp(ticket: UInt64) { asked[ticket] = nil }
 
-    mutating func answered(
-        _ id: NodeID, ticket: UInt64, _ outcome: ProofOutcome, at now: Int64, _ ledger: ConfigurationLedger
+    mutating func responded(
+        _ id: NodeID, ticket: UInt64, _ outcome: LeadershipCheckOutcome, at now: Int64, _ ledger: ConfigurationLedger
     ) throws(Violation) {
-        guard let began = asked.removeValue(forKey: ticket), case .proven(let snapshot) = outcome else { return }
+        guard let began = asked.removeValue(forKey: ticket), case .confirmed(let snapshot) = outcome else { return }
         noteRemovals(through: snapshot.appliedIndex.rawValue, ledger, at: now)
         lastAnswer = now
         let scrape = Observation(

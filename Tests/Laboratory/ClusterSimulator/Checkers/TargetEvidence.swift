@@ -147,7 +147,7 @@ struct TargetEvidence {
 
     private func reach(_ report: TargetReport, _ set: Probers) -> (count: Int, isLow: Bool) {
         let probed = set.rows.count { $0.id <= report.knownThrough && !lacksResult(report, of: $0.id) }
-        let count = probed - report.exceptions.count { $0.stage != .unprobed && !$0.problem.isAnswer && set.has($0.target) }
+        let count = probed - report.exceptions.count { $0.stage != .unprobed && !$0.problem.isResponse && set.has($0.target) }
         return (count, probed > 2 && count * 10 < probed)
     }
 

@@ -102,10 +102,10 @@ struct TargetHonesty {
         probers[slot]?[target]?.isInitial = false
     }
 
-    mutating func wished(_ wishes: ProbeWishes, at slot: Int) {
-        let awaited: [TargetID] = wishes.awaited.map(\.target)
+    mutating func wished(_ extraProbes: ExtraProbes, at slot: Int) {
+        let awaited: [TargetID] = extraProbes.awaited.map(\.target)
         for target in (probers[slot] ?? [:]).keys { probers[slot]?[target]?.isAwaited = awaited.contains(target) }
-        for target in wishes.rechecks + awaited { probers[slot]?[target]?.isRecheckWanted = true }
+        for target in extraProbes.rechecks + awaited { probers[slot]?[target]?.isRecheckWanted = true }
     }
 
     mutating func began(_ target: TargetID, from slot: Int, at local: MonotonicInstant) {

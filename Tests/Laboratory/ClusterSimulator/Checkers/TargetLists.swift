@@ -149,7 +149,7 @@ struct TargetLists {
     /// A node has answered an operator's command about targets.
     ///
     /// - Parameter held: finds the servers among these that are aside now.
-    mutating func answered(
+    mutating func responded(
         _ node: NodeID, ticket: UInt64, _ outcome: OperatorOutcome, held stillHeld: ([String]) -> [Held] = { _ in [] }
     ) throws(Violation) {
         guard let command = commands.removeValue(forKey: ticket) else { throw fail("answers ticket \(ticket), which nobody holds") }

@@ -25,7 +25,7 @@ struct TransferOracle {
         for (ticket, transfer) in transfers where transfer.target == id { transfers[ticket]?.hasTargetLed = true }
     }
 
-    mutating func answered(ticket: UInt64, isDone: Bool, by id: NodeID) throws(Violation) {
+    mutating func responded(ticket: UInt64, isDone: Bool, by id: NodeID) throws(Violation) {
         guard let transfer = transfers.removeValue(forKey: ticket), isDone, !transfer.hasTargetLed else { return }
         let winners: [NodeID] = terms.filter { $0.value > transfer.formerTerm }.map(\.key)
         if winners.contains(where: { transfer.target == nil ? $0 != transfer.formerLeader : $0 == transfer.target }) { return }

@@ -97,7 +97,7 @@ struct UptimeTruth {
         after.unconfirmedMilliseconds = before.isUnconfirmed ? before.unconfirmedMilliseconds.map { $0 + elapsed } : 0
         after.respondingMilliseconds = before.respondsAgain ? before.respondingMilliseconds.map { $0 + grown.up + grown.down } : 0
         for note in proposal.round.outages?.notes ?? [] where note.target == before.target {
-            if case .responds(let tenths) = note.sight { after.respondingMilliseconds = 100 * Int64(tenths) }
+            if case .responds(let tenths) = note.observation { after.respondingMilliseconds = 100 * Int64(tenths) }
         }
     }
 

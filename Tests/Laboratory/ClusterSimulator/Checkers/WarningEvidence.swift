@@ -43,7 +43,7 @@ enum WarningEvidence {
             let report: TargetReport? = fresh.first { $0.observer == prober }
             let isShown: Bool =
                 switch trouble {
-                case .isolated: report?.exceptions.count { $0.stage != .unprobed && !$0.problem.isAnswer } ?? 0 > 2
+                case .isolated: report?.exceptions.count { $0.stage != .unprobed && !$0.problem.isResponse } ?? 0 > 2
                 case .overloaded: report?.isOverloaded == true
                 case .notReady: report?.isReady != true
                 }

@@ -1,7 +1,7 @@
 /// What the run is about at the moment.
 enum Phase: Equatable {
     /// Faults come and go while the initial members look for each other.
-    case founding
+    case bootstrapping
     /// The cluster is founded, and must come to life in time.
     case forming
     /// Faults come and go.

@@ -57,7 +57,7 @@ extension Simulator {
     }
 
     /// Puts a member aside for a while, or takes it back.
-    mutating func putAside(for duration: Int64) throws(Violation) {
+    mutating func inMaintenance(for duration: Int64) throws(Violation) {
         guard let slot = randomAsked(), let membership = machines[slot].node?.membership, !membership.members.isEmpty else { return }
         let member = random.element(of: membership.members)
         let time = machines[slot].node?.inspectedView.clusterTime?.milliseconds ?? 0
@@ -65,7 +65,7 @@ extension Simulator {
         let length = UInt64(max(1, min(duration, plan.timing.heartbeat * 20) / RunPlan.millisecond))
         let maintenance = Membership.Maintenance(endMilliseconds: time + length, reason: RequestOracle.reason(of: lastTicket + 1))
         let change = MembershipChange.maintain(member.id, isBack ? nil : maintenance)
-        report.faults.count(.putAside)
+        report.faults.count(.inMaintenance)
         try command(.changeMembership(change), .change(change), at: slot)
     }
 }

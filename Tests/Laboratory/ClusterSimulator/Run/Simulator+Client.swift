@@ -17,27 +17,27 @@ extension Simulator {
             let budget = plan.timing.electionTimeout + random.number(from: 0, to: plan.timing.electionTimeout)
             let event = SimulatedEvent.scrapeWaited(slot: slot, boot: machines[slot].boot, ticket: lastTicket, askedAt: now)
             heap.push(event, at: now + budget * 5 / 4)
-            try feed(.proofRequested(ticket: lastTicket, within: .nanoseconds(budget)), to: slot)
+            try feed(.leadershipCheckRequested(ticket: lastTicket, within: .nanoseconds(budget)), to: slot)
         }
     }
 
-    mutating func answered(_ ticket: UInt64, _ outcome: ProofOutcome, by slot: Int) throws(Violation) {
+    mutating func responded(_ ticket: UInt64, _ outcome: LeadershipCheckOutcome, by slot: Int) throws(Violation) {
         var canonical = checkers.stateMachineSafety.view(at: .zero)
-        if case .proven(let snapshot) = outcome { canonical = checkers.stateMachineSafety.view(at: snapshot.appliedIndex) }
+        if case .confirmed(let snapshot) = outcome { canonical = checkers.stateMachineSafety.view(at: snapshot.appliedIndex) }
         let elections = checkers.electionSafety
         var isProven = false
-        if case .proven = outcome { isProven = true }
+        if case .confirmed = outcome { isProven = true }
         if machines[slot].standing.isLeader { countInDrill(isServed: isProven) }
         try timeViewsBesideNarrowLeader(isServed: isProven)
-        try checkers.rounds.answered(
+        try checkers.rounds.responded(
             machines[slot].identity.id, ticket: ticket, isProven: isProven, term: machines[slot].standing.term,
             voters: machines[slot].node?.membership?.voters ?? [], at: report.events)
         if checkers.planted == machines[slot].identity.id { return checkers.gaveUp(ticket: ticket) }
-        let served = try checkers.scrapes.answered(
+        let served = try checkers.scrapes.responded(
             machines[slot].identity.id, ticket: ticket, outcome, local: machines[slot].clock.moment(at: now).monotonic,
             limit: configuration.serveLimit, canonical: canonical, leader: { elections.leader(of: $0) }, checkers.ledger)
-        try checkers.history.answered(machines[slot].identity.id, ticket: ticket, outcome, at: now, checkers.ledger.configurations)
-        if let served, case .proven(let snapshot) = outcome { noteTolerance(snapshot, roundProposedAt: served.roundProposedAt) }
+        try checkers.history.responded(machines[slot].identity.id, ticket: ticket, outcome, at: now, checkers.ledger.configurations)
+        if let served, case .confirmed(let snapshot) = outcome { noteTolerance(snapshot, roundProposedAt: served.roundProposedAt) }
         guard let served, checkers.liveness.isWaiting else { return }
         checkers.liveness.scraped(served)
     }

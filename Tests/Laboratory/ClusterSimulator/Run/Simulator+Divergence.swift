@@ -8,7 +8,7 @@ extension Simulator {
     mutating func plantDivergence() {
         // A node that has not joined yet has no view to compare.
         let candidates = machines.indices.filter { slot in
-            machines[slot].isRunning && founding.members.contains { $0.id == machines[slot].identity.id }
+            machines[slot].isRunning && bootstrapping.members.contains { $0.id == machines[slot].identity.id }
         }
         guard !candidates.isEmpty else { return }
         let slot = random.element(of: candidates)

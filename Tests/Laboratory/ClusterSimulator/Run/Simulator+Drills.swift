@@ -10,7 +10,7 @@ enum Drill: Equatable {
     /// Leadership is handed over to a voter.
     case transfer(to: NodeID, ticket: UInt64)
     /// A member is put aside.
-    case putAside(ticket: UInt64)
+    case inMaintenance(ticket: UInt64)
     /// A running member is removed: it ends by itself.
     case remove(NodeID, ticket: UInt64)
     case demote(NodeID, ticket: UInt64)
@@ -41,7 +41,7 @@ enum Drill: Equatable {
         case .narrowLeader: .narrowLeader
         case .tolerance(let drill): drill.scenario
         case .hungLearner: .hungLearner
-        case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
+        case .end, .transfer, .inMaintenance, .remove, .demote, .join, .stall: nil
         }
     }
 
@@ -57,7 +57,7 @@ enum Drill: Equatable {
         case .narrowLeader(let drill): drill.duration
         case .tolerance(let drill): drill.duration
         case .hungLearner(let drill): drill.duration
-        case .end, .transfer, .putAside, .remove, .demote, .stall: 0
+        case .end, .transfer, .inMaintenance, .remove, .demote, .stall: 0
         }
     }
 
@@ -67,7 +67,7 @@ enum Drill: Equatable {
         case .end, .join, .stall, .slowDisks, .restore, .restoredFollower, .proberLost, .narrowLinks, .narrowLeader, .tolerance,
             .hungLearner:
             nil
-        case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
+        case .transfer(_, let ticket), .inMaintenance(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
 }
@@ -116,7 +116,7 @@ extension Simulator {
         case 1:
             let time = (machines[asked].node?.inspectedView.clusterTime?.milliseconds ?? 0) + 1_000
             let maintenance = Membership.Maintenance(endMilliseconds: time, reason: RequestOracle.reason(of: lastTicket + 1))
-            drill = .putAside(ticket: lastTicket + 1)
+            drill = .inMaintenance(ticket: lastTicket + 1)
             let change = MembershipChange.maintain(id, maintenance)
             try order(.changeMembership(change), .change(change), at: asked)
             return leader
@@ -195,7 +195,7 @@ extension Simulator {
         guard let drill, let governing = checkers.ledger.configurations.settled else { return }
         if let ticket = drill.ticket, drilled != ticket { throw fail("command \(ticket) was not carried out") }
         switch drill {
-        case .end, .putAside: break
+        case .end, .inMaintenance: break
         case .transfer(let target, _):
             guard leadingSlot.map({ machines[$0].identity.id }) != target else { break }
             throw fail("\(target) does not lead, though leadership was handed over to it")

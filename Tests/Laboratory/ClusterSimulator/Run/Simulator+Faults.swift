@@ -12,7 +12,7 @@ extension Simulator {
     mutating func faultDue(_ position: Int) throws(Violation) {
         scheduleFault(position)
         let fault = plan.faults[position]
-        guard phase == .chaos || (phase == .founding && plan.scenario == nil && fault.kind.mayDisturbFounding) else { return }
+        guard phase == .chaos || (phase == .bootstrapping && plan.scenario == nil && fault.kind.mayDisturbFounding) else { return }
         try inject(fault.kind, for: max(RunPlan.millisecond, random.around(fault.meanDuration)))
     }
 
@@ -38,12 +38,12 @@ extension Simulator {
         case .pause, .suspend: freeze(slot, kind, for: duration)
         case .cleanStop: try stop(slot)
         case .drift, .wallJump, .wallFreeze: changeClock(slot, kind, for: duration)
-        case .wipe where phase == .founding: try wipeFounder(slot, for: duration)
+        case .wipe where phase == .bootstrapping: try wipeFounder(slot, for: duration)
         case .join, .promote, .demote, .remove, .replace, .transfer, .wipe: try churn(kind, for: duration)
         case .lookupHangs, .lookupFails, .lookupElsewhere, .lateClose, .clone, .stranger:
             try troubleNeighbourhood(kind, slot, for: duration)
         case .careless: try askCarelessly()
-        case .putAside: try putAside(for: duration)
+        case .inMaintenance: try inMaintenance(for: duration)
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafProber, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
             .serversDie, .rackDiesAlone, .deafProber, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,

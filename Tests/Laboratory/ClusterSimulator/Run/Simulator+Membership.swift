@@ -36,7 +36,7 @@ extension Simulator {
         let others = machines.filter { $0.slot != slot }
         let isFounder = slot < plan.voters
         // Each process draws its own, as in production.
-        var drawn: RandomSource = RandomSource(seed: founding.clusterID.low ^ hello.boot.rawValue)
+        var drawn: RandomSource = RandomSource(seed: bootstrapping.clusterID.low ^ hello.boot.rawValue)
         var settings = NodeSettings(
             own: own, hello: hello, start: .member, firstPeers: [], newClusterID: ClusterID(high: drawn.next(), low: drawn.next()),
             provesNames: plan.provesNames)
@@ -45,13 +45,14 @@ extension Simulator {
             guard settings.start == .joining else { return settings }
         }
         if !hasMembership, isFounder, !machines[slot].isJoining {
-            settings.start = .founding(initialNames: founding.members.map(\.name), mayJoin: plan.scenario == .lostBootstrapWithJoin)
-            settings.firstPeers = others.filter { other in founding.members.contains { $0.name == other.name } }
+            settings.start = .bootstrapping(
+                initialNames: bootstrapping.members.map(\.name), mayJoin: plan.scenario == .lostBootstrapWithJoin)
+            settings.firstPeers = others.filter { other in bootstrapping.members.contains { $0.name == other.name } }
                 .map { PeerEndpoint(name: $0.name, address: $0.address) }
         } else if !hasMembership, machines[slot].identity.number.isMultiple(of: 2) {
             // All machines may have the same flags. This one finds the cluster founded without it.
             let names = others.filter { $0.state != .outside }.map(\.name) + [own.name]
-            settings.start = .founding(initialNames: names, mayJoin: true)
+            settings.start = .bootstrapping(initialNames: names, mayJoin: true)
             settings.firstPeers = others.map { PeerEndpoint(name: $0.name, address: $0.address) }
         } else {
             settings.start = .joining
@@ -242,11 +243,11 @@ extension Simulator {
             let id = machines[slot].identity.id
             try checkPlanAnswer(outcome, ticket: ticket, of: id)
             let now = heldServers(targets.servers.indices.map { TargetWorld.name(of: $0) })
-            return try checkers.targets.lists.answered(id, ticket: ticket, outcome) { names in now.filter { names.contains($0.name) } }
+            return try checkers.targets.lists.responded(id, ticket: ticket, outcome) { names in now.filter { names.contains($0.name) } }
         }
         if case .done = outcome { drilled = ticket }
-        try checkers.transfers.answered(ticket: ticket, isDone: outcome == .done(nil), by: machines[slot].identity.id)
-        switch try checkers.requests.answered(machines[slot].identity.id, ticket: ticket, outcome, checkers.ledger) {
+        try checkers.transfers.responded(ticket: ticket, isDone: outcome == .done(nil), by: machines[slot].identity.id)
+        switch try checkers.requests.responded(machines[slot].identity.id, ticket: ticket, outcome, checkers.ledger) {
         case .nothing: break
         case .changed:
             if drill == nil { for slot in machines.indices { checkers.detector.disturbed(slot, now) } }

@@ -22,7 +22,7 @@ extension Simulator {
             begin(ActiveFault(kind: kind, slots: Array(machines.indices)), for: duration)
             hasClones = true
             heap.push(.cloneDials(fault: lastFault, of: slot, boot: random.next()), at: now)
-        default: try visit(slot, for: duration)
+        default: try trial(slot, for: duration)
         }
     }
 
@@ -84,7 +84,7 @@ extension Simulator {
     // MARK: Strangers
 
     /// A node with a valid certificate, and no member, greets a machine and says what only members may say.
-    private mutating func visit(_ slot: Int, for duration: Int64) throws(Violation) {
+    private mutating func trial(_ slot: Int, for duration: Int64) throws(Violation) {
         guard machines[slot].isRunning else { return }
         report.faults.count(.stranger)
         // Where no leader is known, it can bring a later term.

@@ -15,7 +15,7 @@ extension Simulator {
         switch next {
         case .forming, .permanent, .healing: checkers.liveness.started(at: now)
         case .chaos: copyStores()
-        case .founding, .calm: break
+        case .bootstrapping, .calm: break
         }
     }
 
@@ -27,7 +27,7 @@ extension Simulator {
             return plan.livenessBound + catchUpTime + lateFrames + (isDiskSick ? plan.sickDiskNotice : 0)
         // Digests are taken at every eighth entry: twice that many rounds, and what it takes to tell.
         case .chaos where plan.isCalm: return plan.timing.healthInterval * 20 + plan.timing.heartbeat * 10
-        case .founding: return plan.timing.electionTimeout * random.number(from: 1, to: 20)
+        case .bootstrapping: return plan.timing.electionTimeout * random.number(from: 1, to: 20)
         case .chaos: return plan.timing.electionTimeout * random.number(from: 4, to: 60)
         case .calm(isSettled: false): return plan.settlingTime + plan.timing.heartbeat + agingTime
         case .calm(isSettled: true): return plan.settlingTime + (drill?.extraTime ?? 0)
@@ -49,7 +49,7 @@ extension Simulator {
     mutating func phaseEnded(_ number: Int) throws(Violation) {
         guard number == phaseNumber, try !servesTrial() else { return }
         switch phase {
-        case .founding:
+        case .bootstrapping:
             guard try !losesBootstrap() else { return }
             try healEverything()
             beginPhase(.forming)

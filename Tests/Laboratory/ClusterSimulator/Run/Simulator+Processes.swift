@@ -117,7 +117,7 @@ extension Simulator {
             voters: node.membership?.voters ?? [], at: report.events, local: moment.monotonic)
         if case .bootstrap(let membership) = input {
             let id = machines[slot].identity.id
-            try Founding.check(membership.members, against: founding, by: id, checkers.ledger) { founder in
+            try Founding.check(membership.members, against: bootstrapping, by: id, checkers.ledger) { founder in
                 guard let other = machines.first(where: { $0.name == founder.name }), other.identity.id != founder.id else { return false }
                 let seen = [links[position(slot, other.slot)].dialerSees, links[position(other.slot, slot)].acceptorSees]
                 return seen.contains { $0?.identity == other.identity }
@@ -140,7 +140,7 @@ extension Simulator {
         }
         for effect in effects {
             switch effect {
-            case .answerRequest(_, .membershipRefused(.nameTaken)): wipedRefused += 1
+            case .respondToRequest(_, .membershipRefused(.nameTaken)): wipedRefused += 1
             case .log(.storageStalled(let isStalled)):
                 let id = machines[slot].identity.id
                 // A process that was frozen has yet to hear that its write is done.
@@ -156,7 +156,7 @@ extension Simulator {
         let proposedAt = checkers.scrapes.proposedLocally(after.commit, after.term)
         checkers.stalledDisk.stepped(machines[slot].identity.id, after, proposedAt: proposedAt, local: moment.monotonic)
         try checkers.peerMatch.stepped(machines[slot].identity.id, input, stale, after, node, checkers.ledger)
-        try checkers.answered(
+        try checkers.responded(
             input, effects, by: machines[slot].identity.id, to: after, node, local: moment.monotonic, writing: writing(slot))
         if case .deadline = input, after.isLeader {
             try checkers.awake(machines[slot].identity.id, node, local: moment.monotonic, writing: writing(slot))
@@ -224,8 +224,8 @@ extension Simulator {
             }
             try send(frame, from: slot, to: peer)
         case .setDeadline(let deadline): setTimer(slot, deadline)
-        case .answerProof(let ticket, let outcome): try answered(ticket, outcome, by: slot)
-        case .answerCommand(let ticket, let outcome): try answeredCommand(ticket, outcome, by: slot)
+        case .respondToLeadershipCheck(let ticket, let outcome): try responded(ticket, outcome, by: slot)
+        case .respondToCommand(let ticket, let outcome): try answeredCommand(ticket, outcome, by: slot)
         case .probe(let peer):
             if let peer = self.slot(of: peer) { redial(slot, peer, after: 0) }
         case .greetWith(let hello): machines[slot].hello = hello
@@ -257,7 +257,7 @@ extension Simulator {
             guard !hasClones, !isShowingTwins else { break }
             throw Violation("twins", "\(machines[slot].name) says without a reason: \(line)")
         case .publish(let state): machines[slot].published = state
-        case .answerLookup(let ticket, let outcome): lookupAnswer = (ticket, outcome)
+        case .respondToLookup(let ticket, let outcome): lookupAnswer = (ticket, outcome)
         case .watch(let order): watch(order, from: slot)
         case .requestProbes(let requests): ask(requests, of: slot)
         case .transition, .unwatched, .targetSetEvent, .trust: break

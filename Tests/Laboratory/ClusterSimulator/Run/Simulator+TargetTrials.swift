@@ -19,7 +19,7 @@ extension Simulator {
         if targets.stage.phase != phaseNumber { targets.stage = (phaseNumber, 0) }
         targets.stage.next += 1
         switch phase {
-        case .founding, .chaos, .calm(isSettled: true): return false
+        case .bootstrapping, .chaos, .calm(isSettled: true): return false
         case .forming, .permanent, .healing:
             healServers()
             guard targets.shown.list != nil else {

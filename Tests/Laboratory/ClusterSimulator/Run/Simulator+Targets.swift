@@ -67,7 +67,7 @@ extension Simulator {
     }
 
     /// A node's pages wait for newer probes.
-    mutating func ask(_ requests: ProbeWishes, of slot: Int) {
+    mutating func ask(_ requests: ExtraProbes, of slot: Int) {
         guard targets.probers[slot]?.boot == machines[slot].boot else { return }
         let moment = machines[slot].clock.moment(at: now)
         checkers.targets.honesty.wished(requests, at: slot)

@@ -26,7 +26,7 @@ struct Simulator {
     /// Whose inputs are recorded.
     var recording: RecordingRequest?
 
-    var founding: Membership
+    var bootstrapping: Membership
     var phase = Phase.forming
     var phaseNumber = 0
     var phaseBegan: Int64 = 0
@@ -116,9 +116,9 @@ struct Simulator {
         }
         links = Array(repeating: Link(), count: count * count)
         targets = TargetWorld(drawn, machines: count, seed: plan.seed)
-        founding = Membership(clusterID: ClusterID(high: random.next(), low: random.next()), members: members)
+        bootstrapping = Membership(clusterID: ClusterID(high: random.next(), low: random.next()), members: members)
         checkers = Checkers(
-            founding: founding, configuration, members: count, plan)
+            bootstrapping: bootstrapping, configuration, members: count, plan)
         for _ in machines { checkers.ledger.addDisk() }
     }
 
@@ -169,7 +169,7 @@ struct Simulator {
         heap.push(.scrape, at: plan.timing.scrapeInterval)
         for position in plan.faults.indices { scheduleFault(position) }
         scheduleTargetFaults()
-        beginPhase(plan.isFoundingTroubled ? .founding : .forming)
+        beginPhase(plan.isFoundingTroubled ? .bootstrapping : .forming)
     }
 
     mutating func take(_ event: SimulatedEvent) throws(Violation) {
@@ -194,7 +194,7 @@ struct Simulator {
         case .scrapeWaited(let slot, let boot, let ticket, let askedAt): try scrapeWaited(slot, boot, ticket, askedAt: askedAt)
         case .phaseEnds(let number): try phaseEnded(number)
         case .founderWiped(let slot):
-            if phase == .founding { try wipeFounder(slot, for: random.around(plan.timing.heartbeat)) }
+            if phase == .bootstrapping { try wipeFounder(slot, for: random.around(plan.timing.heartbeat)) }
         case .cloneDials(let fault, let slot, let boot): try cloneDials(fault, of: slot, boot: boot)
         case .strangeCloses(let slot, let boot, let connection): try strangeCloses(slot, boot, connection)
         case .hastyChange(let slot, let boot): try askInHaste(slot, boot)

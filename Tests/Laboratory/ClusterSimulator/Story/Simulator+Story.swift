@@ -50,7 +50,7 @@ extension Simulator {
         lastTicket += 1
         checkers.scrapes.asked(ticket: lastTicket, checkers.ledger)
         checkers.history.asked(ticket: lastTicket, at: now)
-        try feed(.proofRequested(ticket: lastTicket, within: .seconds(1)), to: slot)
+        try feed(.leadershipCheckRequested(ticket: lastTicket, within: .seconds(1)), to: slot)
     }
 
     /// An operator gives a command, and waits long for the answer.

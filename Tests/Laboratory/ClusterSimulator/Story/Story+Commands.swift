@@ -6,7 +6,7 @@ import WireFormat
 
 extension Story {
     /// - Returns: whether there is such a command.
-    mutating func carryOut(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> Bool {
+    mutating func carryOut(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> Bool {
         switch words.verb {
         case "run":
             let duration = try words.duration()
@@ -49,15 +49,15 @@ extension Story {
 
     // MARK: Machines
 
-    private func machine(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> Int {
+    private func machine(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> Int {
         let word = words.word()
         guard let slot = simulator?.machines.firstIndex(where: { $0.name == word }) else {
-            throw ScenarioWords.Mistake("\(words.verb): there is no machine \(word ?? "without a name")")
+            throw ScenarioWords.ParseError("\(words.verb): there is no machine \(word ?? "without a name")")
         }
         return slot
     }
 
-    private func machines(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> [Int] {
+    private func machines(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> [Int] {
         var names = ScenarioWords(([words.verb] + words.words()).joined(separator: " "))
         var slots: [Int] = []
         while let name = names.word() {
@@ -67,7 +67,7 @@ extension Story {
         return slots
     }
 
-    private mutating func change(_ verb: String, _ slot: Int) throws(ScenarioWords.Mistake) {
+    private mutating func change(_ verb: String, _ slot: Int) throws(ScenarioWords.ParseError) {
         try act { (simulator) throws(Violation) in
             switch verb {
             case "kill": try simulator.endProcess(slot, .crash)
@@ -86,10 +86,10 @@ extension Story {
         }
     }
 
-    private mutating func disk(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func disk(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let (slot, state) = (try machine(&words), words.word() ?? "")
         guard let kind = ["stalls": FaultKind.diskStall, "is-slow": .diskSlow, "is-full": .diskFull][state] else {
-            throw ScenarioWords.Mistake("a disk stalls, is-slow or is-full, and not \(state)")
+            throw ScenarioWords.ParseError("a disk stalls, is-slow or is-full, and not \(state)")
         }
         try act { (simulator) in
             if kind == .diskStall { simulator.machines[slot].diskStalledUntil = simulator.now + Simulator.forGood }
@@ -99,7 +99,7 @@ extension Story {
 
     // MARK: The operator
 
-    private mutating func ask(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func ask(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let (asked, verb) = (try machine(&words), words.word() ?? "")
         if verb == "look-up" {
             let slot = try machine(&words)
@@ -118,7 +118,7 @@ extension Story {
         let slot = try machine(&words)
         let (name, address) = (words.option("as"), words.option("at"))
         guard let simulator, let change = try change(verb, simulator, slot, &words).map({ $0.calling(name, at: address) }) else {
-            throw ScenarioWords.Mistake("ask \(verb): no such command")
+            throw ScenarioWords.ParseError("ask \(verb): no such command")
         }
         try act { (simulator) throws(Violation) in
             if case .replace(let old, let new) = change { simulator.checkers.ledger.configurations.mayReplace(old, with: new.id) }
@@ -128,7 +128,7 @@ extension Story {
 
     private func change(
         _ verb: String, _ simulator: Simulator, _ slot: Int, _ words: inout ScenarioWords
-    ) throws(ScenarioWords.Mistake) -> MembershipChange? {
+    ) throws(ScenarioWords.ParseError) -> MembershipChange? {
         // A machine whose disk was replaced still is a member by the identifier of its former store.
         let members = simulator.checkers.ledger.configurations.committed.members
         let id = members.first { $0.name == simulator.machines[slot].name }?.id ?? simulator.machines[slot].identity.id
@@ -149,7 +149,7 @@ extension Story {
 
     // MARK: Targets
 
-    private mutating func servers(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func servers(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let verb = words.word() ?? ""
         switch verb {
         case "watch", "file", "put-aside", "take-back":
@@ -182,13 +182,13 @@ extension Story {
                     simulator.targets.servers[server].lastWords = lastWords[verb]
                 }
             }
-        default: throw ScenarioWords.Mistake("servers \(verb): no such command")
+        default: throw ScenarioWords.ParseError("servers \(verb): no such command")
         }
     }
 
-    private mutating func source(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func source(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let (name, verb) = (words.word() ?? "", words.word() ?? "")
-        guard ["lists", "fails", "drop"].contains(verb) else { throw ScenarioWords.Mistake("source \(verb): no such command") }
+        guard ["lists", "fails", "drop"].contains(verb) else { throw ScenarioWords.ParseError("source \(verb): no such command") }
         let (slot, names) = (try machine(&words), words.words())
         try act { (simulator) throws(Violation) in
             guard verb != "drop" else { return try simulator.dropSource(name, at: slot) }
@@ -197,11 +197,11 @@ extension Story {
         }
     }
 
-    private func known(_ names: [String]) throws(ScenarioWords.Mistake) -> [Int] {
+    private func known(_ names: [String]) throws(ScenarioWords.ParseError) -> [Int] {
         var servers: [Int] = []
         for name in names {
             guard let server = simulator?.targets.servers.indices.first(where: { TargetWorld.name(of: $0) == name }) else {
-                throw ScenarioWords.Mistake("there is no server \(name)")
+                throw ScenarioWords.ParseError("there is no server \(name)")
             }
             servers.append(server)
         }

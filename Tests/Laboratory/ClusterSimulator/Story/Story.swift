@@ -22,7 +22,7 @@ public struct Story {
     /// Carries out a command.
     ///
     /// - Returns: the news since the last command. After the word `quietly`, only how many lines there are.
-    public mutating func perform(_ text: String) throws(ScenarioWords.Mistake) -> [String] {
+    public mutating func perform(_ text: String) throws(ScenarioWords.ParseError) -> [String] {
         let quietly = "quietly "
         guard !text.hasPrefix(quietly) else {
             let count = try perform(String(text.dropFirst(quietly.count))).count
@@ -37,14 +37,14 @@ public struct Story {
         } else if words.verb == "sources" {
             lines = sources()
         } else if try !carryOut(&words) {
-            throw ScenarioWords.Mistake("\(words.verb) is no command")
+            throw ScenarioWords.ParseError("\(words.verb) is no command")
         }
         try words.end()
         return (simulator?.story?.take() ?? []) + lines
     }
 
-    private mutating func begin(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
-        guard let word = words.word(), let voters = Int(word), 1...7 ~= voters else { throw ScenarioWords.Mistake("how many voters?") }
+    private mutating func begin(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
+        guard let word = words.word(), let voters = Int(word), 1...7 ~= voters else { throw ScenarioWords.ParseError("how many voters?") }
         var limits = RaftConfiguration.Limits()
         if let entries = try words.number("snapshot-every") { limits.compactEntries = Int(entries) }
         if let entries = try words.number("tail") { limits.tailEntries = Int(entries) }
@@ -54,29 +54,29 @@ public struct Story {
         do {
             simulator = try Simulator(plan: plan, targets: TargetPlan(count: servers, racks: max(1, racks)))
         } catch {
-            throw ScenarioWords.Mistake("\(error)")
+            throw ScenarioWords.ParseError("\(error)")
         }
         simulator?.story = StoryNews()
         try act { (simulator) throws(Violation) in try simulator.beginStory() }
     }
 
     /// Lets something happen in the cluster.
-    mutating func act(_ step: (inout Simulator) throws(Violation) -> Void) throws(ScenarioWords.Mistake) {
-        guard var cluster = simulator.take() else { throw ScenarioWords.Mistake("there is no cluster yet") }
+    mutating func act(_ step: (inout Simulator) throws(Violation) -> Void) throws(ScenarioWords.ParseError) {
+        guard var cluster = simulator.take() else { throw ScenarioWords.ParseError("there is no cluster yet") }
         defer { simulator = cluster }
         do {
             try step(&cluster)
         } catch {
-            throw ScenarioWords.Mistake("\(error)")
+            throw ScenarioWords.ParseError("\(error)")
         }
     }
 
     // MARK: Looking
 
     /// Shows each published part that has changed since the last look.
-    private mutating func look(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> [String] {
+    private mutating func look(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> [String] {
         let named = words.words()
-        guard let simulator else { throw ScenarioWords.Mistake("there is no cluster yet") }
+        guard let simulator else { throw ScenarioWords.ParseError("there is no cluster yet") }
         var lines: [PortraitLine] = []
         var views: [(view: ClusterHealthView, names: [String])] = []
         for machine in simulator.machines where machine.isRunning && (named.isEmpty || named.contains(machine.name)) {
@@ -138,7 +138,7 @@ public struct Story {
         guard let time = view.clusterTime, !view.targetSet.isUnused else { return [] }
         let overview = TargetSetOverview(view.targetSet, at: time)
         let counts = TargetState.allCases.filter { overview.count($0) > 0 }.map { "\(overview.count($0)) \($0)" }
-        let groups = [("explained by", overview.explanation), ("aside", overview.putAside)].map { name, groups in
+        let groups = [("explained by", overview.explanation), ("aside", overview.inMaintenance)].map { name, groups in
             PortraitLine(
                 path: "servers \(name)", text: groups.map { "\($0.label.name)=\($0.label.value) \($0.counts)" }.joined(separator: ", "))
         }

@@ -4,22 +4,22 @@ import ScenarioFiles
 
 extension ScenarioWords {
     /// The next bare word, which names a node.
-    mutating func node() throws(Mistake) -> UInt64 { try node(word()) }
+    mutating func node() throws(ParseError) -> UInt64 { try node(word()) }
 
     /// All bare words left, which name nodes.
-    mutating func nodes() throws(Mistake) -> [UInt64] {
+    mutating func nodes() throws(ParseError) -> [UInt64] {
         var numbers: [UInt64] = []
         for word in words() { numbers.append(try node(word)) }
         return numbers
     }
 
-    private func node(_ word: String?) throws(Mistake) -> UInt64 {
-        guard let word, let number = UInt64(word), number > 0 else { throw Mistake("\(verb): which node?") }
+    private func node(_ word: String?) throws(ParseError) -> UInt64 {
+        guard let word, let number = UInt64(word), number > 0 else { throw ParseError("\(verb): which node?") }
         return number
     }
 
     /// The next bare words as far as they say which messages are meant.
-    mutating func selection() throws(Mistake) -> MessageSelection {
+    mutating func selection() throws(ParseError) -> MessageSelection {
         var selection = MessageSelection()
         for word in words() { try selection.take(word) }
         return selection
@@ -36,7 +36,7 @@ struct MessageSelection {
     private(set) var isCopy = false
     private(set) var isDamaged = false
 
-    mutating func take(_ word: String) throws(ScenarioWords.Mistake) {
+    mutating func take(_ word: String) throws(ScenarioWords.ParseError) {
         if let number = UInt64(word) {
             links.append((nil, NodeID(number)))
         } else if let link = ScenarioLink(word) {
@@ -49,7 +49,7 @@ struct MessageSelection {
             case "last": isLast = true
             case "copy": isCopy = true
             case "damaged": isDamaged = true
-            default: throw ScenarioWords.Mistake("\(word) is no kind of message: \(Wording.kinds.joined(separator: " "))")
+            default: throw ScenarioWords.ParseError("\(word) is no kind of message: \(Wording.kinds.joined(separator: " "))")
             }
         }
     }

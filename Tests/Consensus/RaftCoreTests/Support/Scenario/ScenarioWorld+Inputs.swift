@@ -7,7 +7,7 @@ import ScenarioFiles
 extension ScenarioWorld {
     // MARK: Asking
 
-    mutating func ask(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    mutating func ask(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let number = try words.node()
         _ = try running(number)
         switch words.verb {
@@ -31,10 +31,10 @@ extension ScenarioWorld {
     }
 
     /// Each word is one command to the state machine; `bytes=100` one of that many bytes.
-    private mutating func propose(_ number: UInt64, _ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func propose(_ number: UInt64, _ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         var commands = words.words().map { (name: $0, bytes: Array($0.utf8)) }
         if let count = try words.number("bytes") { commands.append(("\(count) bytes", [UInt8](repeating: 0, count: Int(count)))) }
-        if commands.isEmpty { throw ScenarioWords.Mistake("propose what?") }
+        if commands.isEmpty { throw ScenarioWords.ParseError("propose what?") }
         for command in commands {
             act("n\(number) is proposed \(command.name)") {
                 switch $0.proposing(number, command.bytes) {
@@ -47,7 +47,7 @@ extension ScenarioWorld {
     }
 
     /// `change 1 add=4`, `add=4 at=2`, `promote=4`, `demote=2`, `remove=2`, `replace=2 with=4`.
-    private mutating func change(_ number: UInt64, _ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func change(_ number: UInt64, _ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let (change, name) = try change(&words)
         act("n\(number) is to \(name)") {
             switch $0.changing(number, change) {
@@ -58,7 +58,7 @@ extension ScenarioWorld {
         }
     }
 
-    private func change(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> (MembershipChange, String) {
+    private func change(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> (MembershipChange, String) {
         if let node = try words.number("add") {
             guard let other = try words.number("at") else { return (.add(member(node)), "add n\(node)") }
             let newcomer = Membership.Member(
@@ -69,7 +69,7 @@ extension ScenarioWorld {
         if let node = try words.number("demote") { return (.demote(NodeID(node)), "demote n\(node)") }
         if let node = try words.number("remove") { return (.remove(NodeID(node)), "remove n\(node)") }
         guard let node = try words.number("replace"), let other = try words.number("with") else {
-            throw ScenarioWords.Mistake("change what?")
+            throw ScenarioWords.ParseError("change what?")
         }
         return (.replace(NodeID(node), with: member(other)), "replace n\(node) with n\(other)")
     }
@@ -78,7 +78,7 @@ extension ScenarioWorld {
 
     /// `campaign 1` lets a node's clock run until it is due to campaign, `tick 1 300ms` by so much, `advance 300ms` all clocks; messages
     /// stay on their way. `run 3s` delivers them as time passes; `elect 1` makes a node win and tell all others what is committed.
-    mutating func passTime(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    mutating func passTime(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         switch words.verb {
         case "campaign": try campaign(try words.node())
         case "elect": try elect(try words.node())
@@ -90,20 +90,20 @@ extension ScenarioWorld {
         }
     }
 
-    private mutating func campaign(_ number: UInt64) throws(ScenarioWords.Mistake) {
+    private mutating func campaign(_ number: UInt64) throws(ScenarioWords.ParseError) {
         let position = try running(number)
         guard let node = cluster.hosts[position].node, !node.isLeader, node.electionDeadline != .never else {
-            throw ScenarioWords.Mistake("node \(number) never campaigns")
+            throw ScenarioWords.ParseError("node \(number) never campaigns")
         }
         cluster.advance(number, by: max(.zero, node.electionDeadline - cluster.time(at: position)))
         fire(position)
     }
 
-    private mutating func elect(_ number: UInt64) throws(ScenarioWords.Mistake) {
+    private mutating func elect(_ number: UInt64) throws(ScenarioWords.ParseError) {
         try campaign(number)
         try settle(among: nil)
         guard cluster.hosts[cluster.position(number)].node?.isLeader == true else {
-            throw ScenarioWords.Mistake("node \(number) is not elected")
+            throw ScenarioWords.ParseError("node \(number) is not elected")
         }
         try pass(heartbeatInterval, at: [cluster.position(number)], settling: true)
     }
@@ -116,7 +116,7 @@ extension ScenarioWorld {
     }
 
     /// Lets the clocks of some nodes run, firing what falls due in order.
-    private mutating func pass(_ duration: Duration, at positions: [Int], settling: Bool) throws(ScenarioWords.Mistake) {
+    private mutating func pass(_ duration: Duration, at positions: [Int], settling: Bool) throws(ScenarioWords.ParseError) {
         var left = duration
         if settling { try settle(among: nil) }
         for _ in 0..<20_000 {
@@ -128,7 +128,7 @@ extension ScenarioWorld {
             fire(next.position)
             if settling { try settle(among: nil) }
         }
-        throw ScenarioWords.Mistake("timers fire without end")
+        throw ScenarioWords.ParseError("timers fire without end")
     }
 
     private func nextDue(at positions: [Int]) -> (position: Int, wait: Duration)? {

@@ -5,7 +5,7 @@ import ScenarioFiles
 // Looking, which changes nothing.
 
 extension ScenarioWorld {
-    mutating func view(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    mutating func view(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         switch words.verb {
         case "state": for position in cluster.hosts.indices { say("n\(position + 1) \(summary(position))") }
         case "status": try status(try running(try words.node()))
@@ -25,9 +25,9 @@ extension ScenarioWorld {
     }
 
     /// What a leader knows of the others.
-    private mutating func status(_ position: Int) throws(ScenarioWords.Mistake) {
+    private mutating func status(_ position: Int) throws(ScenarioWords.ParseError) {
         guard let state = cluster.hosts[position].node?.role.leading else {
-            throw ScenarioWords.Mistake("node \(position + 1) does not lead")
+            throw ScenarioWords.ParseError("node \(position + 1) does not lead")
         }
         for (peer, progress) in state.progress { say("n\(peer) \(Wording.progress(progress))") }
         if let transfer = state.transfer { say("hands over to n\(transfer.target)" + (transfer.ordered ? ", which was told" : "")) }
@@ -42,7 +42,7 @@ extension Wording {
         if let write = ready.write { lines += self.write(write) }
         if let snapshot = ready.snapshot { lines.append("loads the snapshot at \(place(snapshot.position))") }
         lines += ready.committed.map { "commits \(entry($0))" }
-        lines += ready.proofs.map(proof)
+        lines += ready.leadershipChecks.map(leadershipCheck)
         lines += ready.probes.map { "looks whether n\($0) is there" }
         return lines
     }

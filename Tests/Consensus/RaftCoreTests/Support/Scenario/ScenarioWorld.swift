@@ -16,8 +16,8 @@ struct ScenarioWorld {
     /// Carries out one command.
     ///
     /// - Returns: its transcript.
-    /// - Throws: `ScenarioWords.Mistake` when the command makes no sense.
-    mutating func perform(_ text: String) throws(ScenarioWords.Mistake) -> [String] {
+    /// - Throws: `ScenarioWords.ParseError` when the command makes no sense.
+    mutating func perform(_ text: String) throws(ScenarioWords.ParseError) -> [String] {
         lines = []
         let quietly = "quietly "
         var words = ScenarioWords(text.hasPrefix(quietly) ? String(text.dropFirst(quietly.count)) : text)
@@ -29,7 +29,7 @@ struct ScenarioWorld {
         return lines
     }
 
-    private mutating func perform(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func perform(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         switch words.verb {
         case "nodes": try begin(&words)
         case "restore": try restore(&words)
@@ -38,7 +38,7 @@ struct ScenarioWorld {
         case "deliver", "drop", "settle", "cut", "isolate", "heal", "connected", "gone": try network(&words)
         case "disk", "written", "crash", "restart", "capture", "compact": try machine(&words)
         case "state", "status", "log", "messages": try view(&words)
-        default: throw ScenarioWords.Mistake("\(words.verb) is no command")
+        default: throw ScenarioWords.ParseError("\(words.verb) is no command")
         }
     }
 
@@ -54,15 +54,15 @@ struct ScenarioWorld {
     mutating func say(_ line: String) { lines.append(line) }
 
     /// The node with a number, which must be there.
-    func position(_ number: UInt64) throws(ScenarioWords.Mistake) -> Int {
-        guard number <= UInt64(cluster.hosts.count) else { throw ScenarioWords.Mistake("there is no node \(number)") }
+    func position(_ number: UInt64) throws(ScenarioWords.ParseError) -> Int {
+        guard number <= UInt64(cluster.hosts.count) else { throw ScenarioWords.ParseError("there is no node \(number)") }
         return cluster.position(number)
     }
 
     /// The node with a number, which must be up.
-    func running(_ number: UInt64) throws(ScenarioWords.Mistake) -> Int {
+    func running(_ number: UInt64) throws(ScenarioWords.ParseError) -> Int {
         let position = try position(number)
-        guard cluster.hosts[position].node != nil else { throw ScenarioWords.Mistake("node \(number) is down") }
+        guard cluster.hosts[position].node != nil else { throw ScenarioWords.ParseError("node \(number) is down") }
         return position
     }
 
@@ -102,7 +102,7 @@ struct ScenarioWorld {
 
     // MARK: Beginning
 
-    private mutating func begin(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func begin(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let voters = try words.node()
         let learners = try words.number("learners") ?? 0
         let outside = try words.number("outside") ?? 0
@@ -118,7 +118,7 @@ struct ScenarioWorld {
         tell()
     }
 
-    private func configuration(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) -> RaftConfiguration {
+    private func configuration(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) -> RaftConfiguration {
         var limits = RaftConfiguration.Limits()
         if let value = try words.number("entry-bytes") { limits.entryBytes = Int(value) }
         if let value = try words.number("append-bytes") { limits.appendBytes = Int(value) }
@@ -135,13 +135,13 @@ struct ScenarioWorld {
     }
 
     /// `restore 2 term=4 vote=1 terms=1,1,4`: the node starts anew from a disk with a log of commands of these terms behind entry 1.
-    private mutating func restore(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func restore(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let position = try position(try words.node())
         let term = Term(try words.number("term") ?? 1)
         let vote = try words.number("vote").map(NodeID.init)
         var entries = Array(cluster.hosts[position].disk.entries.prefix(1))
         for (offset, text) in (words.option("terms") ?? "").split(separator: ",").enumerated() {
-            guard let number = UInt64(text) else { throw ScenarioWords.Mistake("\(text) is no term") }
+            guard let number = UInt64(text) else { throw ScenarioWords.ParseError("\(text) is no term") }
             let index = LogIndex(UInt64(offset + 2))
             entries.append(LogEntry(index: index, term: Term(number), content: .command(Array("old".utf8))))
         }
@@ -153,7 +153,7 @@ struct ScenarioWorld {
 
     // MARK: Disks and processes
 
-    private mutating func machine(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+    private mutating func machine(_ words: inout ScenarioWords) throws(ScenarioWords.ParseError) {
         let number = try words.node()
         switch words.verb {
         case "disk":
@@ -162,7 +162,7 @@ struct ScenarioWorld {
             switch words.word() {
             case "slow": slowDisks.append(id)
             case "prompt": write(number, count: .max)
-            default: throw ScenarioWords.Mistake("a disk is slow or prompt")
+            default: throw ScenarioWords.ParseError("a disk is slow or prompt")
             }
         case "written": write(try count(running(number)), count: Int(try words.number("count") ?? .max >> 1))
         case "crash":
@@ -171,11 +171,11 @@ struct ScenarioWorld {
             tell()
         case "capture":
             _ = try running(number)
-            if !cluster.capture(number) { throw ScenarioWords.Mistake("node \(number) has no state to capture") }
+            if !cluster.capture(number) { throw ScenarioWords.ParseError("node \(number) has no state to capture") }
         case "compact":
             _ = try running(number)
             if cluster.hosts[cluster.position(number)].captured == nil, !cluster.capture(number) {
-                throw ScenarioWords.Mistake("node \(number) has nothing to compact")
+                throw ScenarioWords.ParseError("node \(number) has nothing to compact")
             }
             act("n\(number) is given the snapshot of its state") {
                 _ = $0.compact(number)
@@ -188,8 +188,8 @@ struct ScenarioWorld {
     }
 
     /// The number of a node that has writes to confirm.
-    private func count(_ position: Int) throws(ScenarioWords.Mistake) -> UInt64 {
-        if cluster.hosts[position].writes.isEmpty { throw ScenarioWords.Mistake("node \(position + 1) writes nothing") }
+    private func count(_ position: Int) throws(ScenarioWords.ParseError) -> UInt64 {
+        if cluster.hosts[position].writes.isEmpty { throw ScenarioWords.ParseError("node \(position + 1) writes nothing") }
         return UInt64(position + 1)
     }
 }

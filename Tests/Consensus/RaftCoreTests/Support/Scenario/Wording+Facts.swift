@@ -62,7 +62,7 @@ extension Wording {
         }
     }
 
-    static func refusal(_ refusal: ProofRefusal) -> String {
+    static func refusal(_ refusal: LeadershipCheckRefusal) -> String {
         switch refusal {
         case .notLeader: return "not leader"
         case .tooManyWaiting: return "too many waiting"
@@ -100,9 +100,9 @@ extension Wording {
         }
     }
 
-    static func proof(_ answer: ProofAnswer) -> String {
+    static func leadershipCheck(_ answer: LeadershipCheckResult) -> String {
         switch answer.result {
-        case .proven(let index, let term): return "proof \(answer.id): leads t\(term), current at \(index)"
+        case .confirmed(let index, let term): return "proof \(answer.id): leads t\(term), current at \(index)"
         case .leadershipLost: return "proof \(answer.id): leadership lost"
         }
     }

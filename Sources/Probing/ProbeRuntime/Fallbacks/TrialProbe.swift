@@ -1,9 +1,9 @@
 /// A probe that first tries what the target's other probes avoid: another address, or gzip.
 ///
-/// When the visit fails or is slow, an ordinary probe gives the verdict, so a visit changes no state. The visit still runs to its own
+/// When the trial fails or is slow, an ordinary probe gives the verdict, so a trial changes no state. The trial still runs to its own
 /// timeout, because an address that is merely slower has not failed.
-final class Visit {
-    let way: FallbackSurvey.Way
+final class TrialProbe {
+    let alternative: FallbackSurvey.Alternative
     private let request: ProbeRequest
     private let worker: ProbeWorker
     private var completion: ((ProbeResult) -> Void)?
@@ -13,17 +13,21 @@ final class Visit {
     private var own: ProbeResult?
     private var verdict: ProbeResult?
 
-    private init(_ way: FallbackSurvey.Way, _ request: ProbeRequest, _ worker: ProbeWorker, _ completion: @escaping (ProbeResult) -> Void) {
-        (self.way, self.request, self.worker, self.completion) = (way, request, worker, completion)
+    private init(
+        _ alternative: FallbackSurvey.Alternative, _ request: ProbeRequest, _ worker: ProbeWorker,
+        _ completion: @escaping (ProbeResult) -> Void
+    ) {
+        (self.alternative, self.request, self.worker, self.completion) = (alternative, request, worker, completion)
     }
 
     static func start(
-        _ way: FallbackSurvey.Way, of request: ProbeRequest, on worker: ProbeWorker, completion: @escaping (ProbeResult) -> Void
+        _ alternative: FallbackSurvey.Alternative, of request: ProbeRequest, on worker: ProbeWorker,
+        completion: @escaping (ProbeResult) -> Void
     ) {
-        let visit: Visit = Visit(way, request, worker, completion)
-        let run: ProbeRun = worker.makeRun(request, completion: visit.ended)
-        run.visit = visit
-        if way == .gzip { run.compression = CompressionChoice() }
+        let trial: TrialProbe = TrialProbe(alternative, request, worker, completion)
+        let run: ProbeRun = worker.makeRun(request, completion: trial.ended)
+        run.trial = trial
+        if alternative == .gzip { run.compression = CompressionChoice() }
         run.start()
     }
 
@@ -48,7 +52,7 @@ final class Visit {
         running?.giveUp(.stopped)
         var verdict: ProbeResult = result
         // If DNS did not give the address to test, and the run succeeded with another one, the run counts as an ordinary probe.
-        verdict.isVisit = own.map { !$0.isSuccess || way.isTaken(by: $0) } ?? true
+        verdict.isTrial = own.map { !$0.isSuccess || alternative.isTaken(by: $0) } ?? true
         self.verdict = verdict
         record()
         completion(verdict)
@@ -56,6 +60,6 @@ final class Visit {
 
     private func record() {
         guard let own, let verdict else { return }
-        request.record(visit: own, of: way, verdict: verdict)
+        request.record(trial: own, of: alternative, verdict: verdict)
     }
 }

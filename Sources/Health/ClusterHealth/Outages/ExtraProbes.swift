@@ -1,5 +1,5 @@
 /// The extra probes that the view requests from each prober.
-public struct ProbeWishes: Equatable, Sendable {
+public struct ExtraProbes: Equatable, Sendable {
     /// The probes that pages wait for, sorted by target.
     public let awaited: [WantedProbe]
     /// The targets whose pages are about to become due, sorted by ID. Each is probed once more when it enters this list, because it may

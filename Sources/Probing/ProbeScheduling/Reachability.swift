@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 
 /// How many of the targets of one `ProberSet` respond to this prober. Sets may lie on different networks, so each is counted apart.
-struct Sight: Sendable {
+struct Reachability: Sendable {
     /// The prober set whose targets are counted here; nil for the targets that all voters probe.
     let set: ProberSet?
     private var count: Int = 0
@@ -18,8 +18,8 @@ struct Sight: Sendable {
 
     /// Creates the counters for a prober set, with no targets yet.
     ///
-    /// - Parameter former: the sights of the previous list. The one for the same set passes on `isBlind` and `isolatedUntil`.
-    init(of set: ProberSet?, after former: [Sight]) {
+    /// - Parameter former: the counts of the previous list. The one for the same set passes on `isBlind` and `isolatedUntil`.
+    init(of set: ProberSet?, after former: [Reachability]) {
         self.set = set
         guard let known = former.first(where: { $0.set?.voters == set?.voters && $0.set?.fewest == set?.fewest }) else { return }
         (isBlind, isolatedUntil) = (known.isBlind, known.isolatedUntil)
@@ -50,7 +50,7 @@ struct Sight: Sendable {
     /// - Returns: whether `isBlind` has just turned false, so that the prober no longer counts as cut off from these targets.
     mutating func update() -> Bool {
         let wasBlind: Bool = isBlind
-        isBlind = withResult >= Sight.fewTargets && withResult >= count / 2 && seen < (withResult + 9) / 10
+        isBlind = withResult >= Reachability.fewTargets && withResult >= count / 2 && seen < (withResult + 9) / 10
         return wasBlind && !isBlind
     }
 }

@@ -2,7 +2,7 @@ import Certificates
 
 /// The content of `ca.fingerprints`, which records the CAs that the machines trust. The file is committed to git, so that `init` does not
 /// create new CAs in a checkout that lacks the keys.
-struct AuthorityFingerprints {
+struct CAFingerprints {
     /// The fingerprints, by the CA's directory. During a rotation a CA has two certificates, and the first one signs.
     var byDirectory: [String: [String]] = [:]
 
@@ -16,7 +16,7 @@ struct AuthorityFingerprints {
         for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
             let words: [Substring] = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
             guard let first = words.first else { continue }
-            let isKnown: Bool = Authorities.Kind.allCases.contains { $0.directory == first }
+            let isKnown: Bool = CertificateAuthorities.Kind.allCases.contains { $0.directory == first }
             guard words.count == 2, isKnown, words[1].split(separator: ":").count == 32 else {
                 throw SetupError("\(directory.shown(Self.fileName)):\(number + 1): this is not a CA and its fingerprint. Restore the file")
             }

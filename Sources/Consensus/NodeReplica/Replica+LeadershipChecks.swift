@@ -1,22 +1,22 @@
 import ClusterHealth
 public import RaftCore
 
-/// Tracks each requested leadership check ("proof") until its caller gets a response. A ticket is the number by which the caller identifies
+/// Tracks each requested leadership check until its caller gets a response. A ticket is the number by which the caller identifies
 /// its request.
-struct ProofTable: Equatable, Sendable {
+struct LeadershipCheckTable: Equatable, Sendable {
     /// The requests that wait for this node's campaign to end before they go to the Raft core.
     private var waiting: [UInt64] = []
     /// The requests that the Raft core is checking, sorted by ID.
-    private var asked: [(id: ProofID, ticket: UInt64)] = []
+    private var asked: [(id: LeadershipCheckID, ticket: UInt64)] = []
     /// The requests whose check has passed, and which wait for their read index to be applied.
-    private var proven: [(ticket: UInt64, readIndex: LogIndex, term: Term)] = []
-    private var failed: [(ticket: UInt64, reason: ProofFailure)] = []
+    private var confirmed: [(ticket: UInt64, readIndex: LogIndex, term: Term)] = []
+    private var failed: [(ticket: UInt64, reason: LeadershipCheckFailure)] = []
 
     /// Holds a request back until this node's campaign is over.
     ///
     /// - Returns: false if too many requests are already waiting.
     mutating func wait(_ ticket: UInt64) -> Bool {
-        guard waiting.count < RaftNode.maximumProofs else { return false }
+        guard waiting.count < RaftNode.maximumLeadershipChecks else { return false }
         waiting.append(ticket)
         return true
     }
@@ -26,46 +26,46 @@ struct ProofTable: Equatable, Sendable {
         return waiting
     }
 
-    mutating func asked(_ id: ProofID, ticket: UInt64) { asked.append((id, ticket)) }
+    mutating func asked(_ id: LeadershipCheckID, ticket: UInt64) { asked.append((id, ticket)) }
 
-    mutating func fail(_ ticket: UInt64, _ reason: ProofFailure) { failed.append((ticket, reason)) }
+    mutating func fail(_ ticket: UInt64, _ reason: LeadershipCheckFailure) { failed.append((ticket, reason)) }
 
-    mutating func answered(_ answer: ProofAnswer) {
-        guard let position = asked.firstIndex(where: { $0.id == answer.id }) else { return }
+    mutating func responded(_ result: LeadershipCheckResult) {
+        guard let position = asked.firstIndex(where: { $0.id == result.id }) else { return }
         let ticket = asked.remove(at: position).ticket
-        switch answer.result {
-        case .proven(let readIndex, let term): proven.append((ticket, readIndex, term))
+        switch result.result {
+        case .confirmed(let readIndex, let term): confirmed.append((ticket, readIndex, term))
         case .leadershipLost: failed.append((ticket, .leadershipLost))
         }
     }
 
     mutating func leadershipLost() {
-        failed += (asked.map(\.ticket) + proven.map(\.ticket)).map { ($0, .leadershipLost) }
+        failed += (asked.map(\.ticket) + confirmed.map(\.ticket)).map { ($0, .leadershipLost) }
         asked = []
-        proven = []
+        confirmed = []
     }
 
     mutating func abandon(_ ticket: UInt64) {
         waiting.removeAll { $0 == ticket }
         asked.removeAll { $0.ticket == ticket }
-        proven.removeAll { $0.ticket == ticket }
+        confirmed.removeAll { $0.ticket == ticket }
         failed.removeAll { $0.ticket == ticket }
     }
 
     /// Removes and returns the requests whose check has passed and whose read index has been applied.
-    mutating func takeProven(appliedThrough index: LogIndex) -> [(ticket: UInt64, term: Term)] {
-        let due = proven.filter { $0.readIndex <= index }.map { (ticket: $0.ticket, term: $0.term) }
-        proven.removeAll { $0.readIndex <= index }
+    mutating func takeConfirmed(appliedThrough index: LogIndex) -> [(ticket: UInt64, term: Term)] {
+        let due = confirmed.filter { $0.readIndex <= index }.map { (ticket: $0.ticket, term: $0.term) }
+        confirmed.removeAll { $0.readIndex <= index }
         return due
     }
 
-    mutating func takeFailed() -> [(ticket: UInt64, reason: ProofFailure)] {
+    mutating func takeFailed() -> [(ticket: UInt64, reason: LeadershipCheckFailure)] {
         defer { failed = [] }
         return failed
     }
 
-    static func == (lhs: ProofTable, rhs: ProofTable) -> Bool {
-        lhs.waiting == rhs.waiting && lhs.asked.elementsEqual(rhs.asked, by: ==) && lhs.proven.elementsEqual(rhs.proven, by: ==)
+    static func == (lhs: LeadershipCheckTable, rhs: LeadershipCheckTable) -> Bool {
+        lhs.waiting == rhs.waiting && lhs.asked.elementsEqual(rhs.asked, by: ==) && lhs.confirmed.elementsEqual(rhs.confirmed, by: ==)
             && lhs.failed.elementsEqual(rhs.failed, by: ==)
     }
 }
@@ -73,24 +73,24 @@ struct ProofTable: Equatable, Sendable {
 extension Replica {
     /// Starts a leadership check, or defers it while this node campaigns. A campaign is short, so the wait costs little. If the check
     /// failed at once instead, a scrape that arrives during a handover would get the view from no node.
-    mutating func requestProof(ticket: UInt64) {
-        guard raft.isCampaigning else { return askForProof(ticket) }
-        if !proofs.wait(ticket) { proofs.fail(ticket, .timeout) }
+    mutating func requestLeadershipCheck(ticket: UInt64) {
+        guard raft.isCampaigning else { return startLeadershipCheck(ticket) }
+        if !leadershipChecks.wait(ticket) { leadershipChecks.fail(ticket, .timeout) }
     }
 
     /// Starts the deferred leadership checks once this node's campaign is over.
-    mutating func askForWaitingProofs() {
+    mutating func startWaitingLeadershipChecks() {
         guard !raft.isCampaigning else { return }
-        for ticket in proofs.takeWaiting() { askForProof(ticket) }
+        for ticket in leadershipChecks.takeWaiting() { startLeadershipCheck(ticket) }
     }
 
-    private mutating func askForProof(_ ticket: UInt64) {
+    private mutating func startLeadershipCheck(_ ticket: UInt64) {
         do {
-            proofs.asked(try raft.requestProof(now: now), ticket: ticket)
+            leadershipChecks.asked(try raft.requestLeadershipCheck(now: now), ticket: ticket)
         } catch {
             switch error {
-            case .notLeader: proofs.fail(ticket, .notLeader)
-            case .tooManyWaiting: proofs.fail(ticket, .timeout)
+            case .notLeader: leadershipChecks.fail(ticket, .notLeader)
+            case .tooManyWaiting: leadershipChecks.fail(ticket, .timeout)
             }
         }
     }
@@ -98,19 +98,19 @@ extension Replica {
     /// Responds to the leadership checks that have finished. Passing the check is not enough to serve the view: the leader must also have
     /// applied a recent round of its own term. The check uses only heartbeats, which need no disk, so a leader that can no longer commit
     /// would pass it and serve an old view.
-    mutating func answerProofs() {
-        for (ticket, reason) in proofs.takeFailed() { effects.append(.answerProof(ticket: ticket, .failed(reason))) }
+    mutating func respondToLeadershipChecks() {
+        for (ticket, reason) in leadershipChecks.takeFailed() { effects.append(.respondToLeadershipCheck(ticket: ticket, .failed(reason))) }
         guard raft.isLeader, age.roundTerm == raft.currentTerm else { return }
         var picture: ReplicaSnapshot?
-        for (ticket, term) in proofs.takeProven(appliedThrough: appliedIndex) {
+        for (ticket, term) in leadershipChecks.takeConfirmed(appliedThrough: appliedIndex) {
             if term != raft.currentTerm {
-                effects.append(.answerProof(ticket: ticket, .failed(.leadershipLost)))
+                effects.append(.respondToLeadershipCheck(ticket: ticket, .failed(.leadershipLost)))
             } else if age.isTooOldToServe(at: now) {
-                effects.append(.answerProof(ticket: ticket, .failed(.stale)))
+                effects.append(.respondToLeadershipCheck(ticket: ticket, .failed(.stale)))
             } else {
                 let current = picture ?? snapshot()
                 picture = current
-                effects.append(.answerProof(ticket: ticket, .proven(current)))
+                effects.append(.respondToLeadershipCheck(ticket: ticket, .confirmed(current)))
             }
         }
     }
@@ -136,7 +136,9 @@ extension Replica {
     public var membership: Membership? { raft.membership }
 
     /// The reason to report for a leadership check that times out now.
-    public var proofFailureAtExpiry: ProofFailure { raft.isLeader && age.roundTerm != raft.currentTerm ? .noRound : .timeout }
+    public var leadershipCheckFailureAtExpiry: LeadershipCheckFailure {
+        raft.isLeader && age.roundTerm != raft.currentTerm ? .noRound : .timeout
+    }
 
     /// The replica's current state, without a leadership check.
     public var currentSnapshot: ReplicaSnapshot { snapshot() }

@@ -1,13 +1,13 @@
 import ClusterHealth
 
-/// The queue of requests ("wishes") to change the target set that have not gone into a round yet, oldest first.
-struct TargetSetWishes: Equatable, Sendable {
-    private var waiting: [Wish] = []
+/// The queue of requests to change the target set that have not gone into a round yet, oldest first.
+struct TargetSetQueue: Equatable, Sendable {
+    private var waiting: [Item] = []
     private var job: JobState = .none
     /// Whether the last round carried one of these requests. If so, verdicts have priority over requests in the next round.
     var hadTurn = false
 
-    struct Wish: Equatable, Sendable {
+    struct Item: Equatable, Sendable {
         let ticket: UInt64
         let command: TargetSetCommand
         /// For a `TargetSetCommand.end`, the maintenance that the command ends. It is set when the leader puts the command into a round.
@@ -23,12 +23,12 @@ struct TargetSetWishes: Equatable, Sendable {
     /// The maximum number of waiting requests. It is small because each request can hold a long target list.
     static let maximum = 16
 
-    var first: Wish? { waiting.first }
+    var first: Item? { waiting.first }
 
     /// Appends a request. Returns false if the queue is full.
-    mutating func add(_ wish: Wish) -> Bool {
-        guard waiting.count < TargetSetWishes.maximum else { return false }
-        waiting.append(wish)
+    mutating func add(_ queued: Item) -> Bool {
+        guard waiting.count < TargetSetQueue.maximum else { return false }
+        waiting.append(queued)
         return true
     }
 
@@ -48,7 +48,7 @@ struct TargetSetWishes: Equatable, Sendable {
         return waiting.map(\.ticket)
     }
 
-    // MARK: The job for the first wish
+    // MARK: The job for the first request
 
     var isDrafting: Bool { job != .none }
 

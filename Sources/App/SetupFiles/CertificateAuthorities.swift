@@ -2,7 +2,7 @@ import Certificates
 import Glibc
 
 /// The CAs of a set-up, and the certificates that they have issued. Each CA's certificates give access to only one port.
-struct Authorities {
+struct CertificateAuthorities {
     private let directory: SetupDirectory
     private let now: Int64
     private var all: [Kind: CertificateAuthority] = [:]
@@ -11,9 +11,9 @@ struct Authorities {
     /// The paths of the certificates that were issued.
     private(set) var issued: [String] = []
     /// The content of `ca.fingerprints`, or nil if the file is missing or names no CA.
-    let recorded: AuthorityFingerprints?
+    let recorded: CAFingerprints?
     /// The fingerprints of the CAs that are in use.
-    private(set) var fingerprints: AuthorityFingerprints = AuthorityFingerprints()
+    private(set) var fingerprints: CAFingerprints = CAFingerprints()
     /// The directories of the missing CAs that `--check` skips.
     private(set) var skipped: [String] = []
 
@@ -40,7 +40,7 @@ struct Authorities {
     /// - Parameter now: seconds since 1970.
     init(for plan: SetupPlan, in directory: SetupDirectory, now: Int64) throws {
         (self.directory, self.now) = (directory, now)
-        recorded = try AuthorityFingerprints(in: directory)
+        recorded = try CAFingerprints(in: directory)
         try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
         guard plan.runsAlertmanager else { return }
         // An old set-up has one CA for Alertmanager's API and its gossip.
@@ -54,7 +54,9 @@ struct Authorities {
     /// A warning for each CA that expires soon.
     var warnings: [String] {
         Kind.allCases.filter { directory.has($0.path + ".pem") }.compactMap { kind in
-            guard let days = all[kind].map({ ($0.expirySeconds - now) / Authorities.daySeconds }), days < Authorities.renewalDays else {
+            guard let days = all[kind].map({ ($0.expirySeconds - now) / CertificateAuthorities.daySeconds }),
+                days < CertificateAuthorities.renewalDays
+            else {
                 return nil
             }
             return "The CA \(directory.shown(kind.path)).pem expires in \(max(0, days)) days, and its certificates with it. "
@@ -64,24 +66,24 @@ struct Authorities {
 
     /// A copy of the CA's whole certificate file, which has a second CA during a rotation.
     func trusted(_ kind: Kind, as path: String) throws(SetupError) -> SetupFile {
-        SetupFile(path, try authority(kind).issued.certificate, mode: 0o644)
+        SetupFile(path, try ca(kind).issued.certificate, mode: 0o644)
     }
 
     /// Returns `PATH.pem` and `PATH.key`.
     /// Reuses the files in the directory if the certificate is still good, and otherwise issues new ones.
     mutating func pair(_ path: String, by kind: Kind, for purpose: Purpose, name: String, hosts: [String] = []) throws -> [SetupFile] {
-        let authority: CertificateAuthority = try authority(kind)
-        let uri: String = (purpose == .client ? CertificateNames.client : CertificateNames.node)(name, authority.cluster)
-        if let stored = try stored(path), isGood(stored.certificate, names: [uri] + hosts, by: authority) {
+        let ca: CertificateAuthority = try ca(kind)
+        let uri: String = (purpose == .client ? CertificateNames.client : CertificateNames.node)(name, ca.cluster)
+        if let stored = try stored(path), isGood(stored.certificate, names: [uri] + hosts, by: ca) {
             return SetupFile.pair(path, stored)
         }
-        let days: Int = Int((authority.expirySeconds - now) / Authorities.daySeconds)
+        let days: Int = Int((ca.expirySeconds - now) / CertificateAuthorities.daySeconds)
         guard days > 0 else { throw SetupError("the CA \(directory.shown(kind.path)).pem has expired, and cannot issue \(path).pem") }
         issued.append(path + ".pem")
         switch purpose {
-        case .server: return SetupFile.pair(path, try authority.issueServer(name, hosts: hosts, days: days, now: now))
-        case .client: return SetupFile.pair(path, try authority.issueClient(name, days: days, now: now))
-        case .both: return SetupFile.pair(path, try authority.issueMember(name, hosts: hosts, days: days, now: now))
+        case .server: return SetupFile.pair(path, try ca.issueServer(name, hosts: hosts, days: days, now: now))
+        case .client: return SetupFile.pair(path, try ca.issueClient(name, days: days, now: now))
+        case .both: return SetupFile.pair(path, try ca.issueMember(name, hosts: hosts, days: days, now: now))
         }
     }
 
@@ -94,14 +96,14 @@ struct Authorities {
         if let stored = try stored(kind.path) {
             do throws(CertificateError) {
                 all[kind] = try CertificateAuthority(stored, cluster: kind == .cluster ? name : nil)
-                fingerprints.byDirectory[kind.directory] = try AuthorityFingerprints.all(in: stored.certificate)
+                fingerprints.byDirectory[kind.directory] = try CAFingerprints.all(in: stored.certificate)
             } catch {
                 throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
             }
             // Detect an outdated copy of the CA file: it lacks the signing certificate that `ca.fingerprints` records. A file in the middle
             // of a rotation passes, because each step keeps the previous signing certificate.
             guard let signer = known?.first, !fingerprints.byDirectory[kind.directory, default: []].contains(signer) else { return }
-            let file: String = directory.shown(AuthorityFingerprints.fileName)
+            let file: String = directory.shown(CAFingerprints.fileName)
             throw SetupError(
                 "\(directory.shown(kind.path)).pem is not the CA that \(file) names. Nothing was written.\n"
                     + "If the machines do have this CA, as \(SetupPlan.nodeDirectory)/authority.pem shows for the cluster's, delete "
@@ -115,10 +117,10 @@ struct Authorities {
         } else if isInUse || directory.has(kind.path + ".*") {
             throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. Put both back, because the machines trust it")
         }
-        let authority: CertificateAuthority = try CertificateAuthority(cluster: name, days: Authorities.days, now: now)
-        all[kind] = authority
-        fingerprints.byDirectory[kind.directory] = try AuthorityFingerprints.all(in: authority.issued.certificate)
-        created += SetupFile.pair(kind.path, authority.issued)
+        let ca: CertificateAuthority = try CertificateAuthority(cluster: name, days: CertificateAuthorities.days, now: now)
+        all[kind] = ca
+        fingerprints.byDirectory[kind.directory] = try CAFingerprints.all(in: ca.issued.certificate)
+        created += SetupFile.pair(kind.path, ca.issued)
     }
 
     private func adviceToFetch(_ kind: Kind) -> String {
@@ -128,9 +130,9 @@ struct Authorities {
         """
     }
 
-    private func authority(_ kind: Kind) throws(SetupError) -> CertificateAuthority {
-        guard let authority = all[kind] else { throw SetupError("this set-up has no CA \(kind.path).pem") }
-        return authority
+    private func ca(_ kind: Kind) throws(SetupError) -> CertificateAuthority {
+        guard let ca = all[kind] else { throw SetupError("this set-up has no CA \(kind.path).pem") }
+        return ca
     }
 
     private func stored(_ path: String) throws(SetupError) -> IssuedCertificate? {
@@ -138,15 +140,15 @@ struct Authorities {
         return IssuedCertificate(certificate: certificate, key: key)
     }
 
-    private func isGood(_ certificate: String, names: [String], by authority: CertificateAuthority) -> Bool {
+    private func isGood(_ certificate: String, names: [String], by ca: CertificateAuthority) -> Bool {
         guard case .success(let chain) = Result(catching: { try CertificateDescription.all(in: certificate) }), let own = chain.first
         else { return false }
         // During a rotation, the file has two CAs. Verify against the first, which is the one that signs.
         let end: String = "-----END CERTIFICATE-----"
-        let signer: String = (authority.issued.certificate.split(separator: end).first ?? "") + end + "\n"
-        let isNearItsEnd: Bool = own.notAfterSeconds - now < Authorities.renewalDays * Authorities.daySeconds
-        let couldLastLonger: Bool = authority.expirySeconds - own.notAfterSeconds > Authorities.daySeconds
-        return Set(names.map(Authorities.canonical)).isSubset(of: own.names.map(Authorities.canonical))
+        let signer: String = (ca.issued.certificate.split(separator: end).first ?? "") + end + "\n"
+        let isNearItsEnd: Bool = own.notAfterSeconds - now < CertificateAuthorities.renewalDays * CertificateAuthorities.daySeconds
+        let couldLastLonger: Bool = ca.expirySeconds - own.notAfterSeconds > CertificateAuthorities.daySeconds
+        return Set(names.map(CertificateAuthorities.canonical)).isSubset(of: own.names.map(CertificateAuthorities.canonical))
             && CertificateAcceptance(ofChain: certificate, by: signer) != .foreign && !(isNearItsEnd && couldLastLonger)
     }
 

@@ -3,7 +3,7 @@ import Redaction
 public import Remarks
 
 /// All errors in a configuration. They are reported together, so that the user need not restart once for each error.
-public struct ConfigurationMistakes: Error, Equatable, Sendable, CustomStringConvertible {
+public struct ConfigurationErrors: Error, Equatable, Sendable, CustomStringConvertible {
     /// One remark for each error, and at least one. Each gives `file:line:column: key`, `--flag` or `VARIABLE`, then the value found and
     /// what is allowed. Unreadable input comes first, then invalid values by section: cluster, web, storage, raft, health, watch, log.
     public let remarks: [Remark]
@@ -69,7 +69,7 @@ struct ValueProblem: Error, Equatable, Sendable {
 }
 
 /// Formats the message of a configuration error.
-enum MistakeText {
+enum ErrorText {
     /// How many characters of a value an error message shows.
     static let maximumShownCharacters = 120
 
