@@ -2,6 +2,7 @@ import FoundationEssentials
 import Glibc
 import OperatorCommands
 import StatusDocuments
+import SystemIO
 
 /// The targets that the nodes probe, and the notifications about them.
 extension Demo {
@@ -35,7 +36,7 @@ extension Demo {
     /// - Returns: Alertmanager's port, or nil if it was not started.
     mutating func startAlertmanager(in folder: String, home: String?) throws(DemoError) -> UInt16? {
         let notifications = try DemoNotifications()
-        guard let free = LoopbackSocket.bound() else { throw .cannotStart("Alertmanager", reason: SystemCalls.reason()) }
+        guard let free = LoopbackSocket.bound() else { throw .cannotStart("Alertmanager", reason: systemReason(errno)) }
         let port = LoopbackSocket.port(of: free)
         close(free)
         let plan = try AlertmanagerPlan(

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Glibc
 import OperatorCommands
+import SystemIO
 
 /// Stands in for a Slack webhook: receives Alertmanager's notifications, and extracts their texts.
 final class DemoNotifications {
@@ -26,7 +27,7 @@ final class DemoNotifications {
     /// - Throws: `DemoError.cannotStart` when the system has no port left.
     init() throws(DemoError) {
         guard let listener = LoopbackSocket.bound(), listen(listener, 16) == 0 else {
-            throw .cannotStart("the receiver of notifications", reason: SystemCalls.reason())
+            throw .cannotStart("the receiver of notifications", reason: systemReason(errno))
         }
         self.listener = listener
         port = LoopbackSocket.port(of: listener)

@@ -1,6 +1,7 @@
 public import CommandParsing
 import Glibc
 import OperatorCommands
+import SystemIO
 
 /// `quorum-exporter demo-servers`: runs all of the demo's targets in one process.
 ///
@@ -57,7 +58,7 @@ private struct DemoListeners {
             }
             for socket in sockets { close(socket.descriptor) }
         }
-        throw CommandFailure(description: "cannot listen on \(servers.count) addresses: \(SystemCalls.reason())")
+        throw CommandFailure(description: "cannot listen on \(servers.count) addresses: \(systemReason(errno))")
     }
 
     /// Accepts connections until the input ends. A TCP target closes them at once.
@@ -102,7 +103,7 @@ private struct DemoListeners {
             guard listens != sockets[index].isListening else { continue }
             let socket = sockets[index]
             guard (listens ? listen(socket.descriptor, 64) : shutdown(socket.descriptor, Int32(SHUT_RDWR))) == 0 else {
-                _ = SystemCalls.write("\(socket.name) cannot \(listens ? "listen" : "stop"): \(SystemCalls.reason())\n", to: 2)
+                _ = SystemCalls.write("\(socket.name) cannot \(listens ? "listen" : "stop"): \(systemReason(errno))\n", to: 2)
                 continue
             }
             sockets[index].isListening = listens

@@ -1,6 +1,7 @@
 import CSpawn
 import Glibc
 import OperatorCommands
+import SystemIO
 
 /// The demo's child processes, by name. Only this type starts, signals and reaps them.
 struct ProcessTable {
@@ -145,7 +146,7 @@ struct ProcessTable {
     private func spawn(_ name: String, _ executable: String, _ arguments: [String], _ logPath: String) throws(DemoError) -> pid_t {
         let (texts, input): ([String], CInt) = ([executable] + arguments + environment, (orders[name] ?? lifeline).readEnd)
         let pid: pid_t = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, 1 + arguments.count, input, logPath)
-        guard pid > 0 else { throw .cannotStart(executable, reason: SystemCalls.reason(-pid)) }
+        guard pid > 0 else { throw .cannotStart(executable, reason: systemReason(-pid)) }
         return pid
     }
 }
@@ -158,7 +159,7 @@ private final class Lifeline {
 
     init() throws(DemoError) {
         var ends: [CInt] = [-1, -1]
-        guard unsafe pipe(&ends) == 0 else { throw .cannotStart("a process", reason: SystemCalls.reason()) }
+        guard unsafe pipe(&ends) == 0 else { throw .cannotStart("a process", reason: systemReason(errno)) }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         readEnd = ends[0]
         writeEnd = ends[1]

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Glibc
 import OperatorCommands
+import SystemIO
 
 /// How the demo runs a Prometheus.
 struct PrometheusPlan: Equatable {
@@ -108,7 +109,7 @@ struct PrometheusPlan: Equatable {
 
     static func write(_ text: String, to path: String) throws(DemoError) {
         guard FileManager.default.createFile(atPath: path, contents: Data(text.utf8)) else {
-            throw .cannotMakeFolder(path, reason: SystemCalls.reason())
+            throw .cannotMakeFolder(path, reason: systemReason(errno))
         }
     }
 }

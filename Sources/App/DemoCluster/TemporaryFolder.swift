@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Glibc
 import OperatorCommands
+import SystemIO
 
 /// A private temporary directory, which exists until `remove` is called.
 struct TemporaryFolder {
@@ -14,7 +15,7 @@ struct TemporaryFolder {
         let pattern = parent + "/quorum-demo-XXXXXX"
         var template = pattern.utf8.map { CChar(bitPattern: $0) } + [0]
         guard unsafe mkdtemp(&template) != nil else {
-            throw .cannotMakeFolder(pattern, reason: SystemCalls.reason())
+            throw .cannotMakeFolder(pattern, reason: systemReason(errno))
         }
         path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }

@@ -2,6 +2,7 @@ import ClusterRecovery
 public import CommandParsing
 import Glibc
 import StatusDocuments
+import SystemIO
 
 /// `quorum-exporter backup`.
 public struct BackupCommand: ParsableCommand {
@@ -35,7 +36,7 @@ public struct BackupCommand: ParsableCommand {
         let summary: String = TextColumns.lines(state.summary + [["written", written]]).joined(separator: "\n")
         if file == "-" {
             guard SystemCalls.write(bytes, to: STDOUT_FILENO) else {
-                throw CommandFailure(description: "standard output cannot be written: \(SystemCalls.reason())")
+                throw CommandFailure(description: "standard output cannot be written: \(systemReason(errno))")
             }
             _ = SystemCalls.write(summary + "\n", to: STDERR_FILENO)
         } else {

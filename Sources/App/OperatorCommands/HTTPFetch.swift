@@ -5,6 +5,7 @@ import ProbeHTTP
 import ProbeRuntime
 import StatusDocuments
 import Synchronization
+import SystemIO
 
 package struct HTTPRequest: Sendable {
     let endpoint: HTTPEndpoint
@@ -76,7 +77,7 @@ package enum HTTPFetch {
     private static func outcome(of result: ProbeResult) -> HTTPOutcome {
         if let response = result.metrics as? FetchedResponse { return .responded(status: response.status, body: response.body) }
         switch result.outcome {
-        case .failure(TargetProblem.refused): return .failed(SystemCalls.reason(ECONNREFUSED))
+        case .failure(TargetProblem.refused): return .failed(systemReason(ECONNREFUSED))
         case .failure(TargetProblem.silent), .noResult(.stopped), .noResult(.overloaded): return .failed(noResponse)
         case .failure where result.phases.last?.name == "tls": return .failed(result.detail + "; see tls_config in --http.config.file")
         case .failure, .noResult, .success: return .failed(result.detail)

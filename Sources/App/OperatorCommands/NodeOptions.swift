@@ -2,6 +2,7 @@ import CommandParsing
 import ExporterConfiguration
 import Foundation
 import Glibc
+import SystemIO
 
 /// Which node a command talks to.
 struct NodeOptions: ParsableArguments {
@@ -91,21 +92,21 @@ struct AskedNode: Sendable {
 
     /// Whether this failure means that no connection was made, so that the node cannot have got the request.
     static func isUnreached(_ reason: String) -> Bool {
-        [ENOENT, ECONNREFUSED, EACCES, ENOTSOCK, ENOTDIR, EAGAIN].contains { SystemCalls.reason($0) == reason }
+        [ENOENT, ECONNREFUSED, EACCES, ENOTSOCK, ENOTDIR, EAGAIN].contains { systemReason($0) == reason }
     }
 
     /// Explains why the node did not respond, and what the user should check.
     func explanation(of reason: String) -> String {
         guard isSocket else {
-            let isRefused = reason == SystemCalls.reason(ECONNREFUSED)
+            let isRefused = reason == systemReason(ECONNREFUSED)
             return isRefused ? "\(name): no node responds there. --url or --storage.path says where another one is" : "\(name): \(reason)"
         }
         switch reason {
-        case SystemCalls.reason(ENOENT), SystemCalls.reason(ECONNREFUSED):
+        case systemReason(ENOENT), systemReason(ECONNREFUSED):
             guard hint.isEmpty else { return "\(name): no node listens there. \(hint)" }
             return "\(name): no node listens there; is it running, and are --storage.path or --admin.socket those of 'serve'?"
         case HTTPFetch.noResponse: return "\(name): \(reason). The node hangs or is overloaded. Ask another node, or restart this one"
-        case SystemCalls.reason(EACCES): return "\(name): \(reason): only the user that runs the node may use its socket"
+        case systemReason(EACCES): return "\(name): \(reason): only the user that runs the node may use its socket"
         default: return "\(name): \(reason)"
         }
     }

@@ -1,7 +1,7 @@
 import ExporterConfiguration
-import FileErrors
 import Foundation
 package import Glibc
+import SystemIO
 
 /// Small files that may hold secrets.
 package enum PrivateFiles {

@@ -1,7 +1,7 @@
 import ClusterRecovery
-import FileErrors
 import Glibc
 import LogStorage
+import SystemIO
 
 /// A node or a backup has no target list yet.
 struct NoTargetList: Error, CustomStringConvertible {
@@ -12,7 +12,7 @@ extension HTTPOutcome {
     /// Whether the socket is missing, or was left by a node that has exited.
     var foundNoListener: Bool {
         guard case .failed(let reason) = self else { return false }
-        return [ENOENT, ECONNREFUSED].contains { SystemCalls.reason($0) == reason }
+        return [ENOENT, ECONNREFUSED].contains { systemReason($0) == reason }
     }
 }
 
@@ -50,15 +50,14 @@ extension SavedState {
 
     /// Reads to the end, but stops early if the bytes do not begin like a backup. `BackupFile.decode` then refuses them.
     private static func read(from descriptor: Int32, name: String) throws -> [UInt8] {
-        var bytes: [UInt8] = []
-        var block: [UInt8] = [UInt8](repeating: 0, count: 1 << 16)
-        while bytes.count <= BackupFile.maximumBytes {
-            let count: Int = unsafe Glibc.read(descriptor, &block, block.count)
-            guard count >= 0 || errno == EINTR else { throw CommandFailure(description: "\(name) cannot be read: \(SystemCalls.reason())") }
-            bytes += block.prefix(max(count, 0))
-            if count == 0 || !zip(bytes, BackupFile.signature.utf8).allSatisfy(==) { return bytes }
+        do {
+            return try readToEnd(descriptor, maximumBytes: BackupFile.maximumBytes) { zip($0, BackupFile.signature.utf8).allSatisfy(==) }
+        } catch {
+            switch error {
+            case .failed(let code): throw CommandFailure(description: "\(name) cannot be read: \(systemReason(code))")
+            case .tooLarge: throw CommandFailure(description: "\(name) is too large for a backup")
+            }
         }
-        throw CommandFailure(description: "\(name) is too large for a backup")
     }
 
     private static func read(_ path: String) throws -> [UInt8] {

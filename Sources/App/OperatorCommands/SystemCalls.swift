@@ -2,12 +2,6 @@ import Glibc
 
 /// Swift wrappers for the system calls that the commands use.
 package enum SystemCalls {
-    /// The system's message for an `errno` value.
-    package static func reason(_ number: Int32 = errno) -> String {
-        guard let text = unsafe strerror(number) else { return "error \(number)" }
-        return unsafe String(cString: text)
-    }
-
     /// Seconds of a clock that never jumps.
     package static func monotonicSeconds() -> Double {
         var time = timespec()

@@ -5,6 +5,7 @@ import Foundation
 import Glibc
 import RaftCore
 import StatusDocuments
+import SystemIO
 import WatchList
 
 extension WatchCommand {
@@ -53,7 +54,7 @@ extension WatchCommand {
             let text: String = isJSON || output?.lowercased().hasSuffix(".json") == true ? export.json : export.yaml
             guard let output, output != "-" else {
                 if SystemCalls.write(text, to: STDOUT_FILENO) { return }
-                throw CommandFailure(description: "standard output cannot be written: \(SystemCalls.reason())")
+                throw CommandFailure(description: "standard output cannot be written: \(systemReason(errno))")
             }
             try PrivateFiles.replace(output, by: Array(text.utf8))
             print("\(output.printable) has \(Words.number(targets.count)) target\(targets.count == 1 ? "" : "s")")
@@ -72,7 +73,7 @@ extension WatchCommand {
                     return (state, DocumentReader.document(ListSettingsDocument.self, outcome))
                 }
                 guard let path = options.storage(), let state = try SavedState(storagePath: path) else {
-                    throw CommandFailure(description: node.explanation(of: SystemCalls.reason(ENOENT)))
+                    throw CommandFailure(description: node.explanation(of: systemReason(ENOENT)))
                 }
                 WatchCommand.warn("the node does not run, so this list is from its store, which is \(state.age)")
                 if !node.hint.isEmpty { WatchCommand.warn(node.hint) }

@@ -1,5 +1,5 @@
-import FileErrors
 import Glibc
+import SystemIO
 
 /// The file system as the configuration needs it, so that tests can pass one of their own.
 public struct ConfigurationFiles: Sendable {
@@ -62,26 +62,15 @@ private enum SystemFiles {
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw FileProblem("cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
-        var content: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 1 << 16)
-        while content.count <= ConfigurationFiles.maximumBytes {
-            let count = unsafe chunk.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            if count < 0, errno == EAGAIN {
-                guard hasInput(descriptor) else { throw FileProblem("is a pipe that brings nothing") }
-                continue
+        do {
+            return try readToEnd(descriptor, maximumBytes: ConfigurationFiles.maximumBytes, waitMilliseconds: 5_000)
+        } catch {
+            switch error {
+            case .failed(EAGAIN): throw FileProblem("is a pipe that brings nothing")
+            case .failed(let code): throw FileProblem("cannot be read: \(fileReason(code))")
+            case .tooLarge: throw FileProblem("is larger than \(ConfigurationFiles.maximumBytes) bytes")
             }
-            guard count >= 0 else { throw FileProblem("cannot be read: \(fileReason(errno))") }
-            if count == 0 { return content }
-            content += chunk[..<count]
         }
-        throw FileProblem("is larger than \(ConfigurationFiles.maximumBytes) bytes")
-    }
-
-    /// Waits up to 5 s for a pipe to become readable, and returns whether it has.
-    private static func hasInput(_ descriptor: CInt) -> Bool {
-        var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-        return unsafe poll(&request, 1, 5_000) > 0
     }
 
     /// Checks the directory, or its nearest existing ancestor if the directory is missing.

@@ -6,6 +6,7 @@ public import NodeReplica
 public import RaftCore
 public import Streams
 import Synchronization
+import SystemIO
 public import WireFormat
 
 /// The connections between this node and its peers: sockets, TLS, frames and queues. It decides nothing about the other nodes.

@@ -2,6 +2,7 @@ import EventLoops
 import Glibc
 import NodeReplica
 import StatusDocuments
+import SystemIO
 import TLS
 
 /// Why an address cannot be listened on, in plain words.

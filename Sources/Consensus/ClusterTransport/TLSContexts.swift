@@ -1,6 +1,6 @@
 import Certificates
-import FileErrors
 import Glibc
+import SystemIO
 import TLS
 import WireFormat
 
@@ -108,15 +108,13 @@ struct TLSContents: Equatable, Sendable {
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
-        var content: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 1 << 14)
-        while content.count <= maximumBytes {
-            let count = unsafe chunk.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(errno))") }
-            if count == 0 { return content }
-            content += chunk[..<count]
+        do {
+            return try readToEnd(descriptor, maximumBytes: maximumBytes)
+        } catch {
+            switch error {
+            case .failed(let code): throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(code))")
+            case .tooLarge: throw .unusableFile(path: path, problem: "is larger than \(maximumBytes) bytes")
+            }
         }
-        throw .unusableFile(path: path, problem: "is larger than \(maximumBytes) bytes")
     }
 }

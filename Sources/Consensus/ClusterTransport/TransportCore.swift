@@ -4,6 +4,7 @@ import Logging
 import NodeReplica
 import RaftCore
 import Streams
+import SystemIO
 import WireFormat
 
 /// All state of a transport; confined to its event loop.

@@ -3,6 +3,7 @@ import Glibc
 package import NodeReplica
 package import RaftCore
 package import StatusDocuments
+import SystemIO
 
 /// Lists the nodes that this node is waiting for while it knows no leader, each with the reason.
 package struct WaitingList {

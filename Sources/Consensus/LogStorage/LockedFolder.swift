@@ -1,6 +1,6 @@
-import FileErrors
 import Foundation
 import Synchronization
+import SystemIO
 
 /// A directory on disk that one process at a time can lock.
 ///
@@ -22,10 +22,10 @@ final class LockedFolder: StoreFolder {
         try SQLiteVersion.check(file: LockedFolder.storeFile(in: path))
         try LockedFolder.create(path, synchronizeParent)
         let opened = unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard opened >= 0 else { throw .cannotOpen(file: path, reason: systemReason()) }
+        guard opened >= 0 else { throw .cannotOpen(file: path, reason: fileReason(errno)) }
         descriptor = Atomic(opened)
         guard flock(opened, LOCK_EX | LOCK_NB) == 0 else {
-            throw errno == EWOULDBLOCK ? .locked(folder: path) : .cannotOpen(file: path, reason: systemReason())
+            throw errno == EWOULDBLOCK ? .locked(folder: path) : .cannotOpen(file: path, reason: fileReason(errno))
         }
     }
 
@@ -40,13 +40,13 @@ final class LockedFolder: StoreFolder {
     }
 
     func synchronize() throws(LogStorageError) {
-        guard fsync(descriptor.load(ordering: .acquiring)) == 0 else { throw .cannotWrite(file: path, reason: systemReason()) }
+        guard fsync(descriptor.load(ordering: .acquiring)) == 0 else { throw .cannotWrite(file: path, reason: fileReason(errno)) }
     }
 
     func exists(_ file: String) throws(LogStorageError) -> Bool {
         var status = stat()
         guard unsafe lstat(file, &status) == 0 else {
-            guard errno == ENOENT else { throw .cannotOpen(file: file, reason: systemReason()) }
+            guard errno == ENOENT else { throw .cannotOpen(file: file, reason: fileReason(errno)) }
             return false
         }
         // Refuse anything but a regular file, because opening a named pipe would block.
@@ -69,32 +69,32 @@ final class LockedFolder: StoreFolder {
 
     func firstByte(of file: String) throws(LogStorageError) -> UInt8? {
         let opened = unsafe open(file, O_RDONLY | O_CLOEXEC)
-        guard opened >= 0 else { throw .cannotOpen(file: file, reason: systemReason()) }
+        guard opened >= 0 else { throw .cannotOpen(file: file, reason: fileReason(errno)) }
         defer { close(opened) }
         var first: UInt8 = 0
         let count = unsafe read(opened, &first, 1)
-        guard count >= 0 else { throw .cannotOpen(file: file, reason: systemReason()) }
+        guard count >= 0 else { throw .cannotOpen(file: file, reason: fileReason(errno)) }
         return count == 1 ? first : nil
     }
 
     func checkWritable(_ file: String) throws(LogStorageError) {
-        guard unsafe access(file, W_OK) == 0 else { throw .cannotWrite(file: file, reason: systemReason()) }
+        guard unsafe access(file, W_OK) == 0 else { throw .cannotWrite(file: file, reason: fileReason(errno)) }
     }
 
     func makePrivate(_ file: String) throws(LogStorageError) {
         let opened = unsafe open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard opened >= 0 else { throw .cannotWrite(file: file, reason: systemReason()) }
+        guard opened >= 0 else { throw .cannotWrite(file: file, reason: fileReason(errno)) }
         // Ignore a failure. If another user owns the file, this process may write to it but cannot change its mode.
         fchmod(opened, 0o600)
         close(opened)
     }
 
     func remove(_ file: String) throws(LogStorageError) {
-        guard unsafe unlink(file) == 0 || errno == ENOENT else { throw .cannotWrite(file: file, reason: systemReason()) }
+        guard unsafe unlink(file) == 0 || errno == ENOENT else { throw .cannotWrite(file: file, reason: fileReason(errno)) }
     }
 
     func rename(_ file: String, to name: String) throws(LogStorageError) {
-        guard unsafe Foundation.rename(file, name) == 0 else { throw .cannotWrite(file: name, reason: systemReason()) }
+        guard unsafe Foundation.rename(file, name) == 0 else { throw .cannotWrite(file: name, reason: fileReason(errno)) }
     }
 
     /// Creates a directory with its missing parents, and makes each new directory durable by syncing the directory that contains it.
@@ -105,7 +105,7 @@ final class LockedFolder: StoreFolder {
         let folders = folders(upTo: path)
         let missing = folders.filter { unsafe access($0, F_OK) != 0 }
         for folder in missing.reversed() {
-            guard unsafe mkdir(folder, 0o700) == 0 || errno == EEXIST else { throw .cannotOpen(file: folder, reason: systemReason()) }
+            guard unsafe mkdir(folder, 0o700) == 0 || errno == EEXIST else { throw .cannotOpen(file: folder, reason: fileReason(errno)) }
         }
         guard unsafe access(storeFile(in: path), F_OK) != 0 else { return }
         for folder in folders {
@@ -127,12 +127,9 @@ final class LockedFolder: StoreFolder {
 
     static func synchronizeParent(of path: String) throws(LogStorageError) {
         let parent = unsafe open(path + "/..", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard parent >= 0 else { throw .cannotOpen(file: path, reason: systemReason()) }
+        guard parent >= 0 else { throw .cannotOpen(file: path, reason: fileReason(errno)) }
         defer { close(parent) }
         // EROFS and EINVAL are harmless: a read-only file system, or one such as autofs, has nothing to sync.
-        guard fsync(parent) == 0 || errno == EROFS || errno == EINVAL else { throw .cannotWrite(file: path, reason: systemReason()) }
+        guard fsync(parent) == 0 || errno == EROFS || errno == EINVAL else { throw .cannotWrite(file: path, reason: fileReason(errno)) }
     }
 }
-
-/// The description of the current `errno`.
-func systemReason() -> String { fileReason(errno) }

@@ -1,5 +1,6 @@
 import Glibc
 public import RaftCore
+import SystemIO
 import WireFormat
 
 /// The locked storage directory of a stopped node. No node can start there while this value exists.
@@ -52,7 +53,7 @@ public struct StoppedStore {
         let kept = try LockedFolder(prefix + String(number))
         try giveToOwner(kept.path)
         for (file, name) in [(folder.journalFile, kept.journalFile), (folder.storeFile, kept.storeFile)] {
-            guard unsafe link(file, name) == 0 || errno == ENOENT else { throw .cannotWrite(file: name, reason: systemReason()) }
+            guard unsafe link(file, name) == 0 || errno == ENOENT else { throw .cannotWrite(file: name, reason: fileReason(errno)) }
         }
         try kept.synchronize()
         return kept.path
@@ -65,6 +66,6 @@ public struct StoppedStore {
         var owner = stat()
         guard unsafe stat(folder.storeFile, &owner) == 0 || stat(folder.path, &owner) == 0,
             unsafe owner.st_uid == 0 || lchown(file, owner.st_uid, owner.st_gid) == 0
-        else { throw .cannotWrite(file: file, reason: systemReason()) }
+        else { throw .cannotWrite(file: file, reason: fileReason(errno)) }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterHealth
 import Findings
 import Glibc
+import SystemIO
 
 /// The filesystem that holds a directory: its size, the space left for an unprivileged user, and its mount point.
 struct FilesystemSpace {
@@ -16,7 +17,7 @@ struct FilesystemSpace {
         let pathBytes: [UInt8] = resolved.dropLast().map { UInt8(truncatingIfNeeded: $0) }
         let path: String = String(decoding: pathBytes, as: UTF8.self)
         var space = statvfs()
-        if unsafe statvfs(resolved, &space) != 0 { throw .callFailed(call: "statvfs", path: path, reason: systemMessage(errno)) }
+        if unsafe statvfs(resolved, &space) != 0 { throw .callFailed(call: "statvfs", path: path, reason: systemReason(errno)) }
         let table: MountTable = try MountTable(procRoot: procRoot)
         let mountpoint: String = try table.mountpoint(holding: pathBytes)
         let filesystem: HealthSample.Filesystem = HealthSample.Filesystem(
@@ -37,7 +38,7 @@ struct FilesystemSpace {
     /// Resolves symbolic links, `.` and `..` in a path. The result is a C string, because a link may lead to a name that is not UTF-8.
     private static func realPath(_ folder: String) throws(ProbeError) -> [CChar] {
         guard let resolved = unsafe realpath(folder, nil) else {
-            throw .callFailed(call: "realpath", path: folder, reason: systemMessage(errno))
+            throw .callFailed(call: "realpath", path: folder, reason: systemReason(errno))
         }
         defer { unsafe free(resolved) }
         return unsafe Array(UnsafeBufferPointer(start: resolved, count: strlen(resolved) + 1))

@@ -1,4 +1,5 @@
 import Glibc
+import SystemIO
 
 /// The whole content of a kernel file, up to a size limit.
 struct ProcFile {
@@ -13,22 +14,16 @@ struct ProcFile {
     init(_ path: String) throws(ProbeError) {
         self.path = path
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 { throw .unreadable(file: path, reason: systemMessage(errno)) }
+        if descriptor < 0 { throw .unreadable(file: path, reason: systemReason(errno)) }
         defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 32_768)
-        while true {
-            let count = unsafe chunk.withUnsafeMutableBytes { unsafe read(descriptor, $0.baseAddress, $0.count) }
-            if count == 0 { break }
-            if count < 0 {
-                let code = errno
-                if code == EINTR { continue }
-                throw .unreadable(file: path, reason: systemMessage(code))
+        do {
+            bytes = try readToEnd(descriptor, maximumBytes: ProcFile.maximumBytes)
+        } catch {
+            switch error {
+            case .failed(let code): throw .unreadable(file: path, reason: systemReason(code))
+            case .tooLarge: throw .tooLarge(file: path, maximumBytes: ProcFile.maximumBytes)
             }
-            bytes.append(contentsOf: chunk[..<count])
-            if bytes.count > ProcFile.maximumBytes { throw .tooLarge(file: path, maximumBytes: ProcFile.maximumBytes) }
         }
-        self.bytes = bytes
     }
 
     /// The file's non-empty lines, without their line feeds. The last line need not end with one.
@@ -72,10 +67,3 @@ func decimal(_ field: ArraySlice<UInt8>) -> UInt64? {
 func fields(_ line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] { line.split(whereSeparator: isBlank) }
 
 func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
-
-/// The system's text for an error number.
-func systemMessage(_ code: Int32) -> String {
-    var buffer = [CChar](repeating: 0, count: 256)
-    if unsafe strerror_r(code, &buffer, buffer.count) != 0 { return "error \(code)" }
-    return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-}

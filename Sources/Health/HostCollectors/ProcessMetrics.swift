@@ -1,5 +1,6 @@
 public import ClusterHealth
 import Glibc
+import SystemIO
 
 /// This process's numbers for the standard `process_*` metrics. What could not be read is nil.
 public struct ProcessMetrics: Equatable, Sendable {
@@ -52,7 +53,7 @@ public struct ProcessMetrics: Equatable, Sendable {
 
     /// Counts the open file descriptors, except for the one that this function opens itself.
     private static func openDescriptors(folder: String) throws(ProbeError) -> UInt64 {
-        guard let directory = unsafe opendir(folder) else { throw .unreadable(file: folder, reason: systemMessage(errno)) }
+        guard let directory = unsafe opendir(folder) else { throw .unreadable(file: folder, reason: systemReason(errno)) }
         defer { unsafe closedir(directory) }
         var count: UInt64 = 0
         while let entry = unsafe readdir(directory) {

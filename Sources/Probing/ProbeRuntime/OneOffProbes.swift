@@ -1,6 +1,7 @@
 import EventLoops
 import NameResolution
 import Synchronization
+import SystemIO
 
 /// Runs probes on demand. It shares no thread, resolver or socket budget with scheduled probes, so it cannot delay them.
 ///

@@ -1,4 +1,5 @@
 public import EventLoops
+public import SystemIO
 
 /// The probes in flight on one loop; confined to its thread.
 public final class ProbeWorker {

@@ -5,6 +5,7 @@ public import ProbeKinds
 public import ProbeRuntime
 public import RaftCore
 import Synchronization
+import SystemIO
 
 /// Probes thousands of targets from this machine.
 ///

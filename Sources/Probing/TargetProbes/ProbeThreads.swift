@@ -3,6 +3,7 @@ import EventLoops
 import ProbeRuntime
 import RaftCore
 import Synchronization
+import SystemIO
 
 /// Spreads scheduled probes over threads, and collects their results; confined to the scheduler's thread.
 ///

@@ -1,10 +1,10 @@
 public import ClusterHealth
 import DocumentFiles
-import FileErrors
 import FoundationEssentials
 import Glibc
 public import RaftCore
 import Remarks
+import SystemIO
 
 /// Records which lists the recent contents of a node's target files have produced. An unchanged file can produce another list when the
 /// modules change, and that must not count as an edit.

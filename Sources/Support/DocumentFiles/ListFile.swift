@@ -1,6 +1,6 @@
-import FileErrors
 import FoundationEssentials
 import Glibc
+import SystemIO
 
 /// The metadata of a file that shows whether its content may have changed.
 public struct FileStamp: Equatable, Sendable {
@@ -68,17 +68,14 @@ public enum ListFile {
     }
 
     private static func read(_ descriptor: Int32, atMost maximum: Int, expected: Int) throws(ListProblem) -> [UInt8] {
-        var content: [UInt8] = []
-        content.reserveCapacity(min(expected, maximum))
-        var chunk = [UInt8](repeating: 0, count: 1 << 16)
-        while content.count <= maximum {
-            let count = unsafe chunk.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
-            if count == 0 { return content }
-            content += chunk[..<count]
+        do {
+            return try readToEnd(descriptor, maximumBytes: maximum, expectedBytes: expected)
+        } catch {
+            switch error {
+            case .failed(let code): throw ListProblem(text: "cannot be read: \(fileReason(code))")
+            case .tooLarge: throw ListProblem(text: "is too large: the limit is \(maximum) bytes")
+            }
         }
-        throw ListProblem(text: "is too large: the limit is \(maximum) bytes")
     }
 
     /// Checks that a file's content is UTF-8 text, and drops a byte-order mark. No text has a zero byte, but UTF-16 has many.

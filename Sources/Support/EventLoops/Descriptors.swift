@@ -1,4 +1,5 @@
 public import Glibc
+public import SystemIO
 
 /// Keeps sockets from using up the file descriptors. The store needs some for each write, and Dispatch traps when it cannot open a file.
 ///

@@ -1,5 +1,6 @@
 import CEpoll
 import Glibc
+public import SystemIO
 
 /// An epoll loop with timers. It is confined to one thread; `LoopThread` runs it and lets other threads reach it.
 ///

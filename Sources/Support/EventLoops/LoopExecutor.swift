@@ -1,5 +1,6 @@
 import Glibc
 import Synchronization
+public import SystemIO
 
 /// Runs actors on an `IOLoop`, so that they and the loop's callbacks share their state without locks.
 ///

@@ -2,6 +2,7 @@ import CEpoll
 import Dispatch
 import Glibc
 import Synchronization
+public import SystemIO
 
 /// A thread that runs an `IOLoop`, with a state that never leaves it.
 ///

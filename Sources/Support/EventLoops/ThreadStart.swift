@@ -1,5 +1,6 @@
 import CEpoll
 import Glibc
+import SystemIO
 
 /// Starts a POSIX thread for an event loop. Dispatch's queues share a limited pool, and a loop would occupy one of its threads forever.
 final class ThreadStart {

@@ -1,5 +1,6 @@
 public import EventLoops
 import Glibc
+public import SystemIO
 public import TLS
 
 /// A connected socket with optional TLS; confined to its loop, which keeps it until it is closed.

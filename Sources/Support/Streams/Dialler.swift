@@ -1,5 +1,6 @@
 public import EventLoops
 import Glibc
+public import SystemIO
 
 /// Connects to the first of a host's addresses that responds. Use the dialler only on its loop, which retains it until it has finished.
 ///

@@ -1,6 +1,7 @@
 import CSockets
 public import EventLoops
 import Glibc
+public import SystemIO
 
 /// A listening socket; confined to its loop, which keeps it until `close`.
 ///

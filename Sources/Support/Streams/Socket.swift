@@ -1,5 +1,6 @@
 import EventLoops
 import Glibc
+import SystemIO
 
 /// A non-blocking stream socket from a `Listener` or a `Dialler`. Give it to a `ByteStream`; dropping it closes it.
 public final class Socket {

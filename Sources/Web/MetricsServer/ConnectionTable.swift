@@ -1,6 +1,7 @@
 import EventLoops
 import Logging
 import Streams
+import SystemIO
 import WebSecurity
 
 /// The open connections of one server, all on one event loop. Decides which connection is evicted when there are too many.

@@ -2,6 +2,7 @@ import EventLoops
 public import Lifecycle
 public import Logging
 import Streams
+import SystemIO
 public import WebSecurity
 
 /// Serves routes over HTTP/1.1 on one or more addresses, or on a Unix socket. The server knows nothing about Raft or health, because its

@@ -1,6 +1,7 @@
 import EventLoops
 import Glibc
 import Streams
+import SystemIO
 
 /// Why a server cannot be made or cannot start. Each case says what was found; `description` is a one-line startup error.
 public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConvertible {

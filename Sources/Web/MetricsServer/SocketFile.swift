@@ -2,6 +2,7 @@ import EventLoops
 import Glibc
 import Streams
 import Synchronization
+import SystemIO
 
 /// Manages the file of a Unix socket: replaces a stale one, restricts its permissions, and removes it on shutdown.
 final class SocketFile: Sendable {

@@ -4,6 +4,7 @@ import Foundation
 import Glibc
 import Lifecycle
 import Streams
+import SystemIO
 
 @testable import ExporterNode
 

@@ -4,6 +4,7 @@ import Glibc
 import NodeReplica
 import RaftCore
 import Synchronization
+import SystemIO
 import TestTraits
 import Testing
 import WireFormat

@@ -2,6 +2,7 @@ import EventLoops
 import Glibc
 import NodeReplica
 import RaftCore
+import SystemIO
 import TLS
 import Testing
 import WireFormat

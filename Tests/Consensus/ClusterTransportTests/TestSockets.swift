@@ -1,6 +1,7 @@
 import EventLoops
 import Glibc
 import Streams
+import SystemIO
 import Testing
 
 @testable import ClusterTransport

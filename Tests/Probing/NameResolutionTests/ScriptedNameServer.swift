@@ -2,6 +2,7 @@ import EventLoops
 import Glibc
 import NameResolution
 import Synchronization
+import SystemIO
 import Testing
 
 /// A name server on loopback. Its zone has keys such as `db.test A`; a key without a type is for both families, and `*` for all names.

@@ -1,5 +1,6 @@
 import EventLoops
 import Glibc
+import SystemIO
 import Testing
 
 @testable import Streams

@@ -3,6 +3,7 @@ import Foundation
 import Glibc
 import Streams
 import Synchronization
+import SystemIO
 
 /// A client's blocking socket. It reads on a thread of its own, because other tests may keep all threads of tasks busy for seconds.
 final class RawLine: Sendable {

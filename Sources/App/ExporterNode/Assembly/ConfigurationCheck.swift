@@ -14,6 +14,7 @@ import RaftCore
 import Remarks
 import StatusDocuments
 import Streams
+import SystemIO
 import TargetAudits
 import ViewDocuments
 public import WatchList

@@ -2,6 +2,7 @@ import Dispatch
 import Glibc
 import RaftCore
 import Synchronization
+import SystemIO
 
 /// Carries log lines to a descriptor. Callers never wait: a queue of its own writes the lines.
 ///
@@ -136,7 +137,7 @@ struct LogSink: Sendable {
                 // Another process that shares the terminal or pipe made it non-blocking.
                 waitForRoom()
             } else if errno != EINTR {
-                reason = unsafe strerror(errno).map { unsafe String(cString: $0) } ?? "error \(errno)"
+                reason = systemReason(errno)
                 if written > 0 { isLineOpen = true }
                 return false
             }

@@ -1,6 +1,7 @@
 import EventLoops
 import Foundation
 import Logging
+import SystemIO
 
 /// Notifies systemd if it runs the node with `Type=notify`. `systemctl start` then waits for the node, and fails if it cannot start.
 enum ServiceManager {

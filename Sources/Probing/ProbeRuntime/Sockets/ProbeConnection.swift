@@ -2,6 +2,7 @@ import ClusterHealth
 import EventLoops
 import Glibc
 public import ProbeOptions
+import SystemIO
 
 /// A byte stream to a target, with any layers of TLS; confined to the thread of its run.
 ///

@@ -1,6 +1,7 @@
 import EventLoops
 import Glibc
 public import NameResolution
+import SystemIO
 
 /// How an ICMP echo request is sent.
 public struct EchoOptions: Sendable {

@@ -2,6 +2,7 @@ import ClusterHealth
 import EventLoops
 import Glibc
 import NameResolution
+import SystemIO
 
 /// A non-blocking socket to one address, which closes when its run finishes.
 final class ProbeSocket {

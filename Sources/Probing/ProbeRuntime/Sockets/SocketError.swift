@@ -2,6 +2,7 @@ import ClusterHealth
 import EventLoops
 import Glibc
 import NameResolution
+import SystemIO
 
 /// Why a socket cannot be used, and whose fault that is.
 enum SocketError: Error, Equatable {

@@ -1,6 +1,7 @@
 import ClusterHealth
 import EventLoops
 public import Glibc
+import SystemIO
 
 /// A socket in the file system. No target or redirect can name one.
 public struct UnixAddress: Sendable {

@@ -6,6 +6,5 @@ import Glibc
 ///
 /// - Parameter code: a value of `errno`.
 public func fileReason(_ code: Int32) -> String {
-    let words: String = unsafe strerror(code).map { unsafe String(cString: $0) } ?? "error \(code)"
-    return code == EACCES ? "\(words) for uid \(geteuid())" : words
+    code == EACCES ? "\(systemReason(code)) for uid \(geteuid())" : systemReason(code)
 }
