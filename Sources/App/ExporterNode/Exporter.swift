@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 public import ExporterConfiguration
 import FoundationEssentials

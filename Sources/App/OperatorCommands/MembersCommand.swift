@@ -1,3 +1,4 @@
+import Addresses
 public import CommandParsing
 import ExporterConfiguration
 import StatusDocuments

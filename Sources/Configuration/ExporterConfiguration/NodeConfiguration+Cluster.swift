@@ -1,3 +1,5 @@
+public import Addresses
+
 extension NodeConfiguration.Cluster {
     /// The maximum number of voters that can bootstrap a cluster.
     static let maximumInitialMembers = 7

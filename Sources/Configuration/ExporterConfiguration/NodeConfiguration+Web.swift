@@ -1,3 +1,5 @@
+import Addresses
+
 extension NodeConfiguration.Web {
     /// Reads and validates the `web.*` options.
     ///

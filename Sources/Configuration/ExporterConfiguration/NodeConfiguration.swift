@@ -1,3 +1,4 @@
+public import Addresses
 public import ClusterHealth
 public import Findings
 public import Remarks

@@ -1,3 +1,5 @@
+import Addresses
+
 /// The table of all options. Each has a key, a shape, a default, a parser and a help text. Its flag and variable follow from the key.
 ///
 /// The parsers here validate single values. `NodeConfiguration` checks the rules that involve several options.

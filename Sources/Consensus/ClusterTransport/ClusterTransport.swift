@@ -1,3 +1,4 @@
+import Addresses
 public import Certificates
 public import EventLoops
 import Glibc
@@ -156,7 +157,7 @@ public final class ClusterTransport: Sendable {
 
     /// Whether the host name in `host:port` is known not to exist. This never waits for a lookup. Call it only on the event loop.
     public func isNameDenied(in address: String) -> Bool {
-        guard let place = HostPort(address), place.socketAddress == nil else { return false }
+        guard let place = HostAndPort(address), place.socketAddress == nil else { return false }
         return call { !$0.isStopped && $0.names.isDenied(place.host) }
     }
 

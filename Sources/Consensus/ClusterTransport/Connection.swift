@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import NodeReplica
 import Streams
@@ -71,7 +72,7 @@ final class Connection {
     var isAnnounced: Bool { greeted != nil && !isForgotten }
 
     /// The host part of `address`.
-    var remoteHost: String { HostPort(address)?.host ?? address }
+    var remoteHost: String { HostAndPort(address)?.host ?? address }
 
     var socket: Socket { stream.socket }
 

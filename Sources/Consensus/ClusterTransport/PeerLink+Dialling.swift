@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Logging
 import NodeReplica
@@ -11,7 +12,7 @@ extension PeerLink {
         guard !core.isStopped else { return }
         attempt += 1
         state = .dialling(nil)
-        guard let place = HostPort(endpoint.address) else {
+        guard let place = HostAndPort(endpoint.address) else {
             return brokeOff("\(TransportConfigurationError.malformedAddress(endpoint.address))")
         }
         if let address = place.socketAddress { return connect(to: [address], of: place) }
@@ -22,7 +23,7 @@ extension PeerLink {
         }
     }
 
-    private func found(_ response: NameBook.Response, of place: HostPort) {
+    private func found(_ response: NameBook.Response, of place: HostAndPort) {
         guard response.addresses.isEmpty else { return connect(to: response.addresses, of: place) }
         // The name does not resolve, so dial the IP address from which the peer has connected to this node. Do not do that if another link
         // already reaches the peer. Otherwise the broken name would seem to work, and the cluster would keep it as the peer's address.
@@ -34,7 +35,7 @@ extension PeerLink {
 
     /// - Parameter isGuess: whether the address may belong to another machine. A refused connection then does not prove that the peer is
     ///   down.
-    private func connect(to addresses: [SocketAddress], of place: HostPort, isGuess: Bool = false) {
+    private func connect(to addresses: [SocketAddress], of place: HostAndPort, isGuess: Bool = false) {
         hasOnlyIPv6 = addresses.allSatisfy(\.isIPv6)
         let targets = addresses.map { address in
             var target = address

@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Logging
 import NodeReplica
@@ -59,7 +60,7 @@ extension PeerLink {
         core.logPeer(.info, "connected to a peer", metadata(["boot": "\(hello.boot)", "version": "\(hello.programVersion)"]))
         ping()
         drain()
-        if let place = HostPort(endpoint.address), place.socketAddress == nil, let address = connection.socket.remoteAddress {
+        if let place = HostAndPort(endpoint.address), place.socketAddress == nil, let address = connection.socket.remoteAddress {
             core.names.reached(place.host, at: address)
         }
     }

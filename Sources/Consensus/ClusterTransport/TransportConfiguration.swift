@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 public import Streams
 import WireFormat
@@ -14,7 +15,7 @@ public struct TransportConfiguration: Sendable {
     /// Finds the peers' addresses by their names.
     public let lookUp: HostLookup
 
-    let listen: HostPort
+    let listen: HostAndPort
 
     /// The limits on a transport's frames, queues and connections.
     public struct Limits: Equatable, Sendable {
@@ -69,9 +70,9 @@ public struct TransportConfiguration: Sendable {
         listenAddress: String, advertiseAddress: String? = nil, security: TransportSecurity = .plaintext(beyondLoopback: false),
         limits: Limits = Limits(), timing: Timing = Timing(), lookUp: @escaping HostLookup = SystemNames.addresses
     ) throws(TransportConfigurationError) {
-        guard let listen = HostPort(listenAddress) else { throw .malformedAddress(listenAddress) }
+        guard let listen = HostAndPort(listenAddress) else { throw .malformedAddress(listenAddress) }
         if let advertiseAddress {
-            guard let advertised = HostPort(advertiseAddress), advertised.port > 0 else { throw .malformedAddress(advertiseAddress) }
+            guard let advertised = HostAndPort(advertiseAddress), advertised.port > 0 else { throw .malformedAddress(advertiseAddress) }
         }
         if case .plaintext(beyondLoopback: false) = security, !listen.isLoopback { throw .plaintextBeyondLoopback(listenAddress) }
         try TransportConfiguration.check(limits)

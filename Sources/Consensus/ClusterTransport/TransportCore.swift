@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Glibc
 import Logging
@@ -60,7 +61,7 @@ final class TransportCore {
         guard !isStopped else { throw SystemError(ECANCELED) }
         let listener = try Listener(at: address, backlog: TransportCore.backlog, on: loop, onAccept: admit)
         self.listener = listener
-        let bound = HostPort(host: configuration.listen.host, port: listener.address.port)
+        let bound = HostAndPort(host: configuration.listen.host, port: listener.address.port)
         if hello.listenAddress.isEmpty { hello.listenAddress = configuration.advertiseAddress ?? bound.description }
         for link in links { link.probe() }
         schedulePings()
@@ -155,7 +156,7 @@ final class TransportCore {
             result.peers[position].isHeard = inbound.values.contains { $0.hello?.incarnation == link.id && $0.lastReceived > recent }
         }
         result.rejectedConnections = rejections
-        if !configuration.listen.isLoopback, let ip = listener?.address.ip, HostPort(host: ip, port: 0).isLoopback {
+        if !configuration.listen.isLoopback, let ip = listener?.address.ip, HostAndPort(host: ip, port: 0).isLoopback {
             result.loopbackByName = ip
         }
         result.listensOnlyOnIPv4 = listener?.address.isIPv6 == false

@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Glibc
 package import NodeReplica
@@ -119,7 +120,7 @@ package struct WaitingList {
     /// Advice for the case that this node or the peer cannot be dialled because it listens on the wrong address. A common cause is that
     /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.
     private func listeningAdvice(about peer: TransportStatistics.Peer, _ name: String) -> String? {
-        guard !(peer.outboundOpen && peer.inboundOpen), let there = HostPort(peer.endpoint.address), let here = HostPort(own.address),
+        guard !(peer.outboundOpen && peer.inboundOpen), let there = HostAndPort(peer.endpoint.address), let here = HostAndPort(own.address),
             !there.isLoopback, there.host != here.host
         else { return nil }
         if let loopbackByName {

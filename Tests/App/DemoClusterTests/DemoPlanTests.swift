@@ -1,3 +1,4 @@
+import Addresses
 import CommandParsing
 import ExporterConfiguration
 import Testing

@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Glibc
 import NodeReplica
@@ -10,19 +11,19 @@ import WireFormat
 @testable import ClusterTransport
 @testable import Streams
 
-struct HostPortTests {
+struct HostAndPortTests {
     @Test(
         "A host and a port are read, an IPv6 host from brackets",
         arguments: [
             ("a.example:10311", "a.example", 10_311), ("127.0.0.1:0", "127.0.0.1", 0), ("[::1]:65535", "::1", 65_535),
         ])
     func reads(text: String, host: String, port: Int) {
-        #expect(HostPort(text) == HostPort(host: host, port: port))
-        #expect(HostPort(text)?.description == text)
+        #expect(HostAndPort(text) == HostAndPort(host: host, port: port))
+        #expect(HostAndPort(text)?.description == text)
     }
 
     @Test("Anything else is refused", arguments: ["", "a", ":1", "a:", "a:65536", "a:-1", "::1:80", "[a]:1", "a b:1", "a:1x"])
-    func refuses(text: String) { #expect(HostPort(text) == nil) }
+    func refuses(text: String) { #expect(HostAndPort(text) == nil) }
 
     @Test(
         "Only loopback is loopback",
@@ -30,7 +31,7 @@ struct HostPortTests {
             ("127.0.0.1:1", true), ("127.9.9.9:1", true), ("localhost:1", true), ("[::1]:1", true), ("0.0.0.0:1", false), ("[::]:1", false),
             ("127.example:1", false), ("10.0.0.1:1", false),
         ])
-    func loopback(text: String, expected: Bool) { #expect(HostPort(text)?.isLoopback == expected) }
+    func loopback(text: String, expected: Bool) { #expect(HostAndPort(text)?.isLoopback == expected) }
 }
 
 struct BackoffTests {

@@ -1,3 +1,4 @@
+import Addresses
 import EventLoops
 import Glibc
 import Streams
@@ -10,7 +11,7 @@ import Testing
 enum TestSockets {
     /// - Parameter timeout: after so many microseconds it throws `EINPROGRESS`; 0 waits.
     static func connect(to address: String, from host: String? = nil, timeout: Int = 0) throws -> Int32 {
-        let place = try #require(HostPort(address)?.socketAddress)
+        let place = try #require(HostAndPort(address)?.socketAddress)
         return try open { descriptor in
             if let host { try bind(descriptor, to: host) }
             set(SO_SNDTIMEO, of: descriptor, to: timeval(tv_sec: 0, tv_usec: timeout))

@@ -1,3 +1,4 @@
+import Addresses
 import AlertmanagerAPI
 import ClusterHealth
 import ClusterTransport

@@ -1,3 +1,4 @@
+import Addresses
 import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration

@@ -1,3 +1,4 @@
+import Addresses
 import ExporterConfiguration
 import Logging
 import MetricsServer

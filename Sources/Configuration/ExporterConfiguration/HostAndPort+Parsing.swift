@@ -1,36 +1,4 @@
-import Glibc
-
-/// A network address: where this node listens, or where another one is dialled.
-public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
-    /// A lower-case host name, IPv4 address, or IPv6 address without brackets; empty for all addresses of this machine.
-    public let host: String
-    /// The port, from 0 to 65535. Only a listen address may have 0, which lets the system choose.
-    public let port: Int
-
-    /// Creates an address without validation. The caller must have checked the host and the port.
-    init(host: String, port: Int) {
-        self.host = host
-        self.port = port
-    }
-
-    /// Whether only this machine can reach the address: `localhost`, 127.0.0.0/8 or ::1.
-    public var isLoopback: Bool { host == "localhost" || host == "::1" || (host.hasPrefix("127.") && Self.isIPv4(host)) }
-
-    /// Whether the host stands for all addresses of this machine.
-    public var isWildcard: Bool { host.isEmpty || host == "0.0.0.0" || host == "::" }
-
-    /// Whether listeners on the two addresses are certain to collide. `[::]` includes IPv4. `0.0.0.0` does not include a host name, which
-    /// may resolve to either family.
-    public func overlaps(_ other: HostAndPort) -> Bool { port != 0 && port == other.port && (covers(other) || other.covers(self)) }
-
-    /// The same port on another host.
-    public func replacingHost(with ip: String) -> HostAndPort { HostAndPort(host: ip, port: port) }
-
-    /// `host:port`, an IPv6 address in brackets.
-    public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
-
-    private func covers(_ other: HostAndPort) -> Bool { host == other.host || isWildcard && (host != "0.0.0.0" || Self.isIPv4(other.host)) }
-}
+public import Addresses
 
 extension HostAndPort {
     /// Parses a listen address, such as `:10310`, `127.0.0.1:0`, `[::1]:10311`.
@@ -91,15 +59,5 @@ extension HostAndPort {
         case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F: return true
         default: return false
         }
-    }
-
-    private static func isIPv4(_ text: String) -> Bool {
-        var address = in_addr()
-        return unsafe inet_pton(AF_INET, text, &address) == 1
-    }
-
-    private static func isIPv6(_ text: String) -> Bool {
-        var address = in6_addr()
-        return unsafe inet_pton(AF_INET6, text, &address) == 1
     }
 }
