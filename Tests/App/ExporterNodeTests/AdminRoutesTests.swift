@@ -30,9 +30,7 @@ import Testing
                 (OperatorOutcome.refused("why"), 409, "refused"), (.unavailable("why"), 503, "unavailable"),
                 (.unknown("why"), 504, "outcome_unknown"),
             ] {
-                let answer = try routes.respond(outcome, done: "b is a voter")
-                #expect(answer.status == status)
-                #expect(try JSONDecoder().decode(ErrorDocument.self, from: Data(answer.body)) == .init(error: error, message: "why"))
+                #expect(throws: HTTPError(status, error, "why")) { try routes.respond(outcome, done: "b is a voter") }
             }
         }
     }
@@ -40,10 +38,7 @@ import Testing
     @Test func aNodeOutsideEveryClusterKnowsNoMembers() async throws {
         try await withDriver { driver, _ in
             for (name, status, error) in [("b", 503, "no_membership"), ("", 400, "bad_request"), (nil, 400, "bad_request")] {
-                guard case .failure(let refusal) = AdminRoutes(driver: driver).named(name) else {
-                    Issue.record("\(name ?? "nothing") names a member")
-                    continue
-                }
+                let refusal = try #require(throws: HTTPError.self) { try AdminRoutes(driver: driver).named(name) }
                 #expect(refusal.status == status && refusal.document.error == error, "\(name ?? "nothing")")
             }
         }
@@ -154,9 +149,9 @@ import Testing
 
     @Test func aReasonThatSaysNothingIsNone() {
         for reason in [nil, "", "   "] {
-            #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: reason).get() }
+            #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: "60", reason: reason) }
         }
-        #expect(throws: Never.self) { try AdminRoutes.maintenance(seconds: "60", reason: " x").get() }
+        #expect(throws: Never.self) { try AdminRoutes.maintenance(seconds: "60", reason: " x") }
     }
 
     /// Three servers: two in rack r1, and two of the job `db:main`.
@@ -233,7 +228,7 @@ import Testing
             let servers = (0..<count).map { #"{"name":"\#($0)","address":"b:1","probe":"tcp","labels":{\#(labels)}}"# }
             let body = Array(#"{"targets":[\#(servers.joined(separator: ","))]}"#.utf8)
             #expect(body.count < AdminRoutes.limits.requestBodyBytes, "the request fits")
-            return if case .success = AdminRoutes.list(body) { true } else { false }
+            return (try? AdminRoutes.list(body)) != nil
         }
         #expect(isTaken(TargetList.maximumTargets) && !isTaken(TargetList.maximumTargets + 1))
         #expect(isTaken(3_000, labelBytes: 4_000) && !isTaken(3_200, labelBytes: 4_000))

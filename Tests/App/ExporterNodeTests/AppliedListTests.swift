@@ -11,7 +11,7 @@ import Testing
             #"{"targets":[{"name":"t0","address":"t0:80","probe":"tcp","labels":{"rack":"r0"}},"#
             + #"{"name":"t1","address":"other:80","probe":"tcp","labels":{}},"#
             + #"{"name":"new","address":"new:80","probe":"icmp","labels":{}}]}"#
-        let list = try AdminRoutes.list(Array(body.utf8)).get()
+        let list = try AdminRoutes.list(Array(body.utf8))
         let targets = (0..<40).map { Target(name: "t\($0)", address: "t\($0):80", labels: [Target.Label(name: "rack", value: "r0")]) }
         let start = ClusterTime(milliseconds: 0)
         let rows = (UInt32(1)...40).map {
@@ -29,7 +29,7 @@ import Testing
         #expect(changes.words == "adds 1, removes 38, changes 1" && changes.names?.added == ["new"] && changes.names?.changed == ["t1"])
         #expect(TargetChangesDocument(nil, of: targetSet).isEmpty)
         for wrong in [body.replacing("icmp", with: "udp"), "[]", ""] {
-            #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
+            #expect(throws: HTTPError.self) { try AdminRoutes.list(Array(wrong.utf8)) }
         }
     }
 }

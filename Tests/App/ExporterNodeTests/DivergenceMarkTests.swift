@@ -3,6 +3,7 @@ import Foundation
 import Glibc
 import Logging
 import NodeReplica
+import StatusDocuments
 import Testing
 
 @testable import ExporterNode
@@ -75,20 +76,18 @@ import Testing
 
     @Test(arguments: [nil, "", "0", "-5", "2h", "2592001", "99999999999999999999"] as [String?])
     func aTimeThatIsNoneIsNamed(seconds: String?) {
-        guard case .failure(let mistake) = AdminRoutes.maintenance(seconds: seconds, reason: "x") else {
-            return #expect(Bool(false), "\(seconds ?? "nothing") was taken")
-        }
-        #expect(mistake.text.hasPrefix("for: \(seconds ?? "nothing") "))
+        let error = #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: seconds, reason: "x") }
+        #expect(error?.document.message.hasPrefix("for: \(seconds ?? "nothing") ") == true)
     }
 
     @Test func aReasonIsNeededAndBoundedAsItWillBeWritten() throws {
-        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: nil).get() }
-        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: "").get() }
+        #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: "60", reason: nil) }
+        #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: "60", reason: "") }
         let longest = String(repeating: "x", count: 200)
-        #expect(try AdminRoutes.maintenance(seconds: "60", reason: longest).get().reason == longest)
-        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: longest + "x").get() }
+        #expect(try AdminRoutes.maintenance(seconds: "60", reason: longest).reason == longest)
+        #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: "60", reason: longest + "x") }
         // Control characters grow when they are escaped: every node must be able to read the entry.
         let controls = String(repeating: "\u{7}", count: 199)
-        #expect(throws: AdminRoutes.RequestError.self) { try AdminRoutes.maintenance(seconds: "60", reason: controls).get() }
+        #expect(throws: HTTPError.self) { try AdminRoutes.maintenance(seconds: "60", reason: controls) }
     }
 }

@@ -10,8 +10,8 @@ import StatusDocuments
 extension AdminRoutes {
     /// Posts a test alert to each Alertmanager, reads the receivers of that alert and of the heartbeat, and waits for the notification.
     func testAlerts(_ request: WebRequest) async throws -> WebResponse {
-        guard let alerts else { return try refused(refusal(409, "no_alertmanager", "this node runs without --alert.alertmanager")) }
-        guard let sender = alerts.sender else { return try refused(refusal(503, "no_membership", "this node belongs to no cluster yet")) }
+        guard let alerts else { throw HTTPError(409, "no_alertmanager", "this node runs without --alert.alertmanager") }
+        guard let sender = alerts.sender else { throw HTTPError(503, "no_membership", "this node belongs to no cluster yet") }
         let clients: [AlertmanagerClient] = alerts.settings.alertmanagers.map {
             AlertmanagerClient(url: $0, settings: alerts.settings, timeout: .seconds(4))
         }

@@ -73,10 +73,6 @@ struct CommandEvents: Sendable {
     }
 
     private func subjects(of request: WebRequest) -> [String] {
-        switch admin.maintained(request) {
-        case .success(.member(let member)): [member.name]
-        case .success(.targets(let names, _)): names
-        case .failure: [request.queryValue("member") ?? request.queryValue("to")].compactMap(\.self)
-        }
+        (try? admin.maintained(request).names) ?? [request.queryValue("member") ?? request.queryValue("to")].compactMap(\.self)
     }
 }

@@ -10,28 +10,27 @@ extension AdminRoutes {
     /// Asks the leader to end a running maintenance or, with `onlyPlans`, to cancel the plans that have not begun.
     /// This node uses its own view only to resolve names and to word the response.
     func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
-        let found: Result<Maintained, HTTPError> = maintained(request)
+        // The names are resolved before the command changes the view. An unknown one is an error only if the leader refuses too.
+        let found: Result<Maintained, HTTPError> = Result { () throws(HTTPError) in try maintained(request) }
         let subject: MaintenancePlan.Subject
-        switch (labels(of: request), found) {
-        case (let labels?, _): subject = .labels(labels)
-        case (nil, .success(.member(let member))): subject = .member(member.id)
-        case (nil, .success(.targets(let names, _))): subject = .target(names[0])
-        case (nil, .failure(let refusal)):
+        do {
+            subject = if let labels = labels(of: request) { .labels(labels) } else { try found.get().planSubject }
+        } catch {
             // Pass an unknown name on to the leader. The target may be new, or may have been removed since its maintenance was planned.
-            guard refusal.status == 409, let name = request.queryValue("member") else { return try refused(refusal) }
+            guard error.status == 409, let name = request.queryValue("member") else { throw error }
             subject = .target(name)
         }
         let outcome: OperatorOutcome = await end(subject, onlyPlans: onlyPlans, within: budget(of: request))
-        switch (outcome, found) {
-        case (.ended(_, let summary), .success(let chosen)) where !chosen.isPlural:
-            return try respond(outcome, done: Self.words(summary, chosen.name))
-        case (.ended(_, let summary), _): return try respond(outcome, done: Self.words(summary, "1 target"))
-        case (.refused, .failure(let refusal)): return try refused(refusal)
-        case (.refused(let reason, let code), .success(let chosen)):
+        switch outcome {
+        case .ended(_, let summary):
+            let name: String = if case .success(let chosen) = found, !chosen.isPlural { chosen.name } else { "1 target" }
+            return try respond(outcome, done: Self.words(summary, name))
+        case .refused(let reason, let code):
+            let chosen: Maintained = try found.get()
             let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
             let whose: String = code == .noPlanWaiting ? " for \(meant)" : ""
-            return try respond(.refused(reason + whose + hint(about: chosen)), done: "")
-        case (.done, _), (.unavailable, _), (.unknown, _): return try respond(outcome, done: "")
+            throw HTTPError(409, "refused", reason + whose + hint(about: chosen))
+        case .done, .unavailable, .unknown: return try respond(outcome, done: "")
         }
     }
 
@@ -45,7 +44,7 @@ extension AdminRoutes {
         else { return await driver.request(command, within: budget) }
 
         // A leader of 1.5.0 would cancel the plans if no maintenance is running, so work out the steps here and send them one by one.
-        guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
+        guard snapshot.caughtUp else { return .unavailable(HTTPError.notCaughtUp.document.message) }
         let ending: MaintenanceEnding
         do throws(TargetSetRefusal) {
             ending = try MaintenanceEnding(

@@ -14,19 +14,12 @@ extension AdminRoutes {
     /// Puts a member, a target or a group of targets in maintenance. The end is set in cluster time, which every node knows from its
     /// applied view to within one round.
     func beginMaintenance(_ request: WebRequest) async throws -> WebResponse {
-        let chosen: Maintained
-        switch maintained(request) {
-        case .failure(let refusal): return try refused(refusal)
-        case .success(let found): chosen = found
-        }
-        let wanted: (seconds: UInt64, reason: String)
-        switch AdminRoutes.maintenance(seconds: request.queryValue("for"), reason: request.queryValue("reason")) {
-        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
-        case .success(let found): wanted = found
-        }
+        let chosen: Maintained = try maintained(request)
+        let wanted: (seconds: UInt64, reason: String) = try AdminRoutes.maintenance(
+            seconds: request.queryValue("for"), reason: request.queryValue("reason"))
         let view = driver.snapshot.view
         // Until this node has caught up, the cluster time in its view is out of date.
-        guard driver.snapshot.caughtUp, let now = view.clusterTime else { return try refused(notCaughtUp) }
+        guard driver.snapshot.caughtUp, let now = view.clusterTime else { throw HTTPError.notCaughtUp }
         let maintenance = Membership.Maintenance(endMilliseconds: now.milliseconds + wanted.seconds * 1_000, reason: wanted.reason)
         let outcome = await driver.request(chosen.command(maintenance), within: budget(of: request))
         let end = view.end(of: maintenance).map { " until \(Timestamp(milliseconds: $0.milliseconds))" } ?? ""
@@ -48,10 +41,6 @@ extension AdminRoutes {
         return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(areParentsCritical ? effect : "")"
     }
 
-    var notCaughtUp: HTTPError {
-        refusal(503, "no_round", "this node has not caught up with the cluster yet; try again in a moment")
-    }
-
     /// The subject of a maintenance: a member, or targets. Names are unique across members and targets.
     enum Maintained {
         case member(Membership.Member)
@@ -65,10 +54,25 @@ extension AdminRoutes {
             }
         }
 
+        var names: [String] {
+            switch self {
+            case .member(let member): [member.name]
+            case .targets(let names, _): names
+            }
+        }
+
         var targetNames: Set<String> {
             switch self {
             case .member: []
             case .targets(let names, _): Set(names)
+            }
+        }
+
+        /// The subject of a plan for the member, or for the first target.
+        var planSubject: MaintenancePlan.Subject {
+            switch self {
+            case .member(let member): .member(member.id)
+            case .targets(let names, _): .target(names[0])
             }
         }
 
@@ -88,58 +92,60 @@ extension AdminRoutes {
     }
 
     /// The member or target that the request names in `member`, or all targets that have every `label` of the request.
-    func maintained(_ request: WebRequest) -> Result<Maintained, HTTPError> {
+    func maintained(_ request: WebRequest) throws(HTTPError) -> Maintained {
         let labels = request.query.filter { $0.name == "label" }
         let name = request.queryValue("member")
         guard labels.isEmpty else {
-            guard name == nil else { return .failure(refusal(400, "bad_request", "member and label cannot be combined")) }
-            return servers(with: labels).map { .targets($0) }
+            guard name == nil else { throw HTTPError.badRequest("member and label cannot be combined") }
+            return .targets(try servers(with: labels))
         }
-        let member = named(name)
-        guard case .failure(let refusal) = member, let name, !name.isEmpty else { return member.map { .member($0) } }
-        let view: ClusterHealthView = driver.snapshot.view
-        let targetSet = view.targetSet
-        guard !targetSet.targets.isEmpty else { return .failure(refusal) }
-        let titles: TargetTitles = TargetTitles(targetSet.targets)
-        let meant: [Int] = titles.positions(meantBy: name, in: view)
-        if meant.count == 1 { return .success(.targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]])) }
-        let message =
-            titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
-        return .failure(self.refusal(refusal.status, refusal.document.error, message))
+        do {
+            return .member(try named(name))
+        } catch {
+            guard let name, !name.isEmpty else { throw error }
+            return try target(named: name, otherwise: error)
+        }
     }
 
-    private func servers(with labels: [(name: String, value: String)]) -> Result<[String], HTTPError> {
+    /// - Parameter refusal: why no member has the name. The error about the targets adds to it.
+    private func target(named name: String, otherwise refusal: HTTPError) throws(HTTPError) -> Maintained {
+        let view: ClusterHealthView = driver.snapshot.view
+        let targetSet = view.targetSet
+        guard !targetSet.targets.isEmpty else { throw refusal }
+        let titles: TargetTitles = TargetTitles(targetSet.targets)
+        let meant: [Int] = titles.positions(meantBy: name, in: view)
+        if meant.count == 1 { return .targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]]) }
+        let message =
+            titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
+        throw HTTPError(refusal.status, refusal.document.error, message)
+    }
+
+    private func servers(with labels: [(name: String, value: String)]) throws(HTTPError) -> [String] {
         let question: TargetsQuestion
         do throws(TargetsQuestion.RequestError) {
             question = try TargetsQuestion(labels)
         } catch {
-            return .failure(refusal(400, "bad_request", error.text))
+            throw HTTPError.badRequest(error.text)
         }
         let view = driver.snapshot.view
         let found = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0)).positions(
             matching: question.filter)
-        guard !found.isEmpty else { return .failure(refusal(409, "no_such_server", "no target has these labels")) }
-        return .success(found.map { view.targetSet.targets[$0].name })
-    }
-
-    /// An error in a request, in one line.
-    struct RequestError: Error, Equatable {
-        var text: String
+        guard !found.isEmpty else { throw HTTPError(409, "no_such_server", "no target has these labels") }
+        return found.map { view.targetSet.targets[$0].name }
     }
 
     /// Reads the length and the reason of a maintenance.
-    static func maintenance(seconds text: String?, reason: String?) -> Result<(seconds: UInt64, reason: String), RequestError> {
+    static func maintenance(seconds text: String?, reason: String?) throws(HTTPError) -> (seconds: UInt64, reason: String) {
         guard let text, let seconds = UInt64(text), (1...maximumMaintenanceSeconds).contains(seconds) else {
-            return .failure(
-                RequestError(text: "for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)"))
+            throw HTTPError.badRequest("for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)")
         }
         guard let reason = reason.map(Redaction.text)?.printable, reason.contains(where: { $0 != " " }) else {
-            return .failure(RequestError(text: "reason: missing; say what is done to the member"))
+            throw HTTPError.badRequest("reason: missing; say what is done to the member")
         }
         let limit = Membership.Maintenance.maximumReasonBytes
         guard reason.utf8.count <= limit else {
-            return .failure(RequestError(text: "reason: \(reason.utf8.count) bytes are too long; allowed are \(limit)"))
+            throw HTTPError.badRequest("reason: \(reason.utf8.count) bytes are too long; allowed are \(limit)")
         }
-        return .success((seconds, reason))
+        return (seconds, reason)
     }
 }

@@ -10,30 +10,23 @@ import WireFormat
 extension AdminRoutes {
     /// Plans maintenance from `at`, an RFC 3339 time in UTC. Labels need not match a target yet.
     func planMaintenance(_ request: WebRequest) async throws -> WebResponse {
-        let wanted: (seconds: UInt64, reason: String)
-        switch AdminRoutes.maintenance(seconds: request.queryValue("for"), reason: request.queryValue("reason")) {
-        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
-        case .success(let found): wanted = found
-        }
+        let wanted: (seconds: UInt64, reason: String) = try AdminRoutes.maintenance(
+            seconds: request.queryValue("for"), reason: request.queryValue("reason"))
         let now: Int64 = SystemClock.wall().milliseconds
         guard let start = request.queryValue("at").flatMap({ Timestamp($0) }),
             -60_000...StartTime.maximumDays * 86_400_000 ~= start.milliseconds - now
         else {
-            return try refused(
-                refusal(
-                    400, "bad_request", "at: allowed is a time within the next \(StartTime.maximumDays) days, such as 2027-03-01T02:00:00Z")
-            )
+            throw HTTPError.badRequest("at: allowed is a time within the next \(StartTime.maximumDays) days, such as 2027-03-01T02:00:00Z")
         }
-        guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
+        guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
         let chosen: (subject: MaintenancePlan.Subject, name: String)
-        switch (labels(of: request), maintained(request)) {
-        case (let labels?, _) where Self.fitsPlan(labels): chosen = (.labels(labels), Documents.title(of: labels))
-        case (nil, .success(.member(let member))): chosen = (.member(member.id), member.name)
-        case (nil, .success(.targets(let names, let title))): chosen = (.target(names[0]), title ?? names[0])
-        case (_?, _):
+        if let labels = labels(of: request) {
             let allowed: String = "\(MaintenanceSchedule.maximumLabels) of \(MaintenanceSchedule.maximumLabelBytes) bytes"
-            return try refused(refusal(400, "bad_request", "label: allowed are \(allowed), and no name twice"))
-        case (nil, .failure(let refusal)): return try refused(refusal)
+            guard Self.fitsPlan(labels) else { throw HTTPError.badRequest("label: allowed are \(allowed), and no name twice") }
+            chosen = (.labels(labels), Documents.title(of: labels))
+        } else {
+            let named: Maintained = try maintained(request)
+            chosen = (named.planSubject, named.name)
         }
         let end: Timestamp = Timestamp(milliseconds: start.milliseconds + Int64(wanted.seconds) * 1_000)
         let plan: MaintenancePlan = MaintenancePlan(

@@ -14,7 +14,7 @@ struct ListedProbeRoute: Sendable {
     let admin: AdminRoutes
     let settings: ProbeLoop.Settings
 
-    var route: Route { Route(.get, "/api/v1/probe", handler: probe) }
+    var route: Route { admin.catchingErrors(of: Route(.get, "/api/v1/probe", handler: probe)) }
 
     private func probe(_ request: WebRequest) async throws -> WebResponse {
         let (targetSet, name): (TargetSet, String) = (admin.driver.snapshot.view.targetSet, request.queryValue("target") ?? "")
@@ -22,7 +22,7 @@ struct ListedProbeRoute: Sendable {
         let meant: [Int] = titles.positions(meantBy: name)
         guard meant.count == 1 else {
             let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
-            return try admin.refused(admin.refusal(404, "not_found", message))
+            throw HTTPError(404, "not_found", message)
         }
         let target: Target = targetSet.hasWaitingChecks ? targetSet.targets[meant[0]].withoutChecks : targetSet.targets[meant[0]]
         var own: ProbeSettings = settings.probes

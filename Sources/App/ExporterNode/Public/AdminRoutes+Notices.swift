@@ -16,7 +16,7 @@ extension AdminRoutes {
 
     private func listNotices(_ request: WebRequest) throws -> WebResponse {
         let view: ClusterHealthView = driver.snapshot.view
-        guard let wall = view.wallTime else { return try refused(notCaughtUp) }
+        guard let wall = view.wallTime else { throw HTTPError.notCaughtUp }
         let notices: [NoticeDocument] = view.targetSet.notices.kept(at: wall).reversed().map { notice in
             NoticeDocument(
                 id: notice.id, text: notice.text, target: notice.target.isEmpty ? nil : notice.target,
@@ -28,12 +28,9 @@ extension AdminRoutes {
 
     private func addNotice(_ request: WebRequest) async throws -> WebResponse {
         let targetSet: TargetSet = driver.snapshot.view.targetSet
-        let (text, seconds, target): (String, UInt32?, String)
-        do throws(HTTPError) {
-            (text, seconds, target) = (try noticeText(request), try noticeSeconds(request), try noticeTarget(request, in: targetSet))
-        } catch {
-            return try refused(error)
-        }
+        let text: String = try noticeText(request)
+        let seconds: UInt32? = try noticeSeconds(request)
+        let target: String = try noticeTarget(request, in: targetSet)
         let command: TargetSetCommand = .notice(.add(text: text, target: target, seconds: seconds))
         let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
@@ -46,7 +43,7 @@ extension AdminRoutes {
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {
         let (given, deletes): (String?, Bool) = (request.queryValue("id"), request.queryValue("delete") == "true")
         let id: UInt32? = given.flatMap { UInt32($0) }
-        guard id != nil || given == nil else { return try refused(refusal(400, "bad_request", "id: not a number")) }
+        guard id != nil || given == nil else { throw HTTPError.badRequest("id: not a number") }
         let command: TargetSetCommand = .notice(.end(id: id, deletes: deletes))
         let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         return try respond(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
@@ -56,7 +53,7 @@ extension AdminRoutes {
     private func noticeText(_ request: WebRequest) throws(HTTPError) -> String {
         let text: String = Redaction.text((request.queryValue("text") ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " "))
         guard (1...Notice.maximumTextBytes).contains(text.utf8.count), !text.unicodeScalars.contains(where: \.isControl) else {
-            throw refusal(400, "bad_request", "text: allowed are 1 to \(Notice.maximumTextBytes) bytes, without control characters")
+            throw HTTPError.badRequest("text: allowed are 1 to \(Notice.maximumTextBytes) bytes, without control characters")
         }
         return text
     }
@@ -64,7 +61,7 @@ extension AdminRoutes {
     private func noticeSeconds(_ request: WebRequest) throws(HTTPError) -> UInt32? {
         guard let text = request.queryValue("for") else { return nil }
         guard let seconds = UInt32(text), (1...Self.maximumMaintenanceSeconds).contains(UInt64(seconds)) else {
-            throw refusal(400, "bad_request", "for: allowed are 1 to \(Self.maximumMaintenanceSeconds) seconds")
+            throw HTTPError.badRequest("for: allowed are 1 to \(Self.maximumMaintenanceSeconds) seconds")
         }
         return seconds
     }
@@ -77,11 +74,11 @@ extension AdminRoutes {
         let shown: [Int] = meant.filter { selection.title(at: $0) != nil }
         guard let title = shown.first.flatMap(selection.title) else {
             let cause: String = meant.isEmpty ? "no target is named \(name)" : "\(name) is not on the public page"
-            throw refusal(409, "no_such_server", cause + "; give a public target, or none")
+            throw HTTPError(409, "no_such_server", cause + "; give a public target, or none")
         }
         // A name that matches several targets is ambiguous only if their public titles differ.
         if shown.contains(where: { selection.title(at: $0) != title }), let message = titles.ambiguity(of: name, shown) {
-            throw refusal(409, "no_such_server", message)
+            throw HTTPError(409, "no_such_server", message)
         }
         return title
     }

@@ -18,13 +18,13 @@ extension AdminRoutes {
             snapshot.appliedIndex = entry.index
         }
         guard let own = snapshot.status.membership?.member(snapshot.status.id) else {
-            return try refused(refusal(503, "no_round", "this node is not a member of a cluster yet, so it has no data. Ask another node"))
+            throw HTTPError(503, "no_round", "this node is not a member of a cluster yet, so it has no data. Ask another node")
         }
         guard snapshot.caughtUp || takesStored else {
             let text =
                 "this node has not caught up with a leader since its start. If the quorum is lost for good, use 'backup --stored', "
                 + "or stop the node and use 'recover'"
-            return try refused(refusal(503, "no_round", text))
+            throw HTTPError(503, "no_round", text)
         }
         let position = LogPosition(index: snapshot.appliedIndex, term: snapshot.status.term)
         let state = SavedState(clusterName: clusterName, memberName: own.name, position: position, view: snapshot.view)

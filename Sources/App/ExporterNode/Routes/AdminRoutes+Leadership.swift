@@ -6,13 +6,7 @@ import WireFormat
 extension AdminRoutes {
     /// Transfers the leadership. The node's `LeadershipTransfer` decides the result.
     func transfer(_ request: WebRequest) async throws -> WebResponse {
-        var target: Membership.Member?
-        if let name = request.queryValue("to") {
-            switch named(name) {
-            case .failure(let refusal): return try refused(refusal)
-            case .success(let found): target = found
-            }
-        }
+        let target: Membership.Member? = try request.queryValue("to").map(named)
         if let target, target.id == driver.snapshot.status.leader { CommandEvents.affectsNothing() }
         let outcome: OperatorOutcome = await driver.request(.transferLeadership(target?.id), within: budget(of: request))
         let status: RaftStatus = driver.snapshot.status

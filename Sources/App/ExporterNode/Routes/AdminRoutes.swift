@@ -4,7 +4,6 @@ import Foundation
 import MetricsServer
 import NodeReplica
 import RaftCore
-import Redaction
 import StatusDocuments
 import TargetAudits
 import WireFormat
@@ -32,7 +31,9 @@ struct AdminRoutes: Sendable {
     /// The longest that a request waits, even if its client's timeout is longer.
     static let maximumBudget = Duration.seconds(60)
 
-    var routes: [Route] {
+    var routes: [Route] { (clusterRoutes + targetRoutes + silenceRoutes + noticeRoutes).map(catchingErrors) }
+
+    private var clusterRoutes: [Route] {
         [
             Route(.post, "/api/v1/members", handler: add),
             Route(.delete, "/api/v1/members", handler: remove),
@@ -46,49 +47,42 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", always: .largeDocument, handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),
-        ] + targetRoutes + silenceRoutes + noticeRoutes
+        ]
     }
 
     /// Adds the node that waits to join at an address. The store of such a node has no cluster yet.
     private func add(_ request: WebRequest) async throws -> WebResponse {
         guard let name = request.queryValue("member"), let address = request.queryValue("address"), !name.isEmpty, !address.isEmpty else {
-            return try refused(refusal(400, "bad_request", "the name of a member or its address is missing"))
+            throw HTTPError.badRequest("the name of a member or its address is missing")
         }
-        switch await newcomer(name, at: address, replacing: nil, for: request) {
-        case .failure(let refusal): return try refused(refusal)
-        case .success(let newcomer):
-            let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
-            return try respond(outcome, done: "\(name) is a learner")
-        }
+        let member: Membership.Member = try await newcomer(name, at: address, replacing: nil, for: request)
+        let outcome = await driver.request(.changeMembership(.add(member)), within: budget(of: request))
+        return try respond(outcome, done: "\(name) is a learner")
     }
 
     /// Removes a member and adds the node that waits at an address, in one step. The new node may have the member's name.
     private func replace(_ request: WebRequest) async throws -> WebResponse {
         guard let address = request.queryValue("address"), !address.isEmpty else {
-            return try refused(refusal(400, "bad_request", "the address of the new node is missing"))
+            throw HTTPError.badRequest("the address of the new node is missing")
         }
         let name: String = request.queryValue("with") ?? request.queryValue("member") ?? ""
         var listed: Membership.Member? { driver.snapshot.status.membership?.members.first { $0.name == name && $0.address == address } }
         let old: Membership.Member
-        switch named(request.queryValue("member")) {
-        case .failure(let error) where error.status == 409 && listed != nil:
-            return try refused(refusal(409, error.document.error, "\(error.document.message). \(name) at \(address) is a member already"))
-        case .failure(let refusal): return try refused(refusal)
-        case .success(let found): old = found
+        do {
+            old = try named(request.queryValue("member"))
+        } catch {
+            guard error.status == 409, listed != nil else { throw error }
+            throw HTTPError(409, error.document.error, "\(error.document.message). \(name) at \(address) is a member already")
         }
         // The replacement may be a member already. A node with a new name joins by itself, either before this command or as soon as the
         // lookup below has dialled it.
         var joined: Membership.Member? { name == old.name ? nil : listed }
-        let successor: Membership.Member
-        do {
-            successor = if let joined { joined } else { try await newcomer(name, at: address, replacing: old, for: request).get() }
-        } catch {
-            return try refused(error)
-        }
+        let successor: Membership.Member =
+            if let joined { joined } else { try await newcomer(name, at: address, replacing: old, for: request) }
         let outcome: OperatorOutcome = await driver.request(
             .changeMembership(.replace(old.id, with: successor)), within: budget(of: request))
         // Clients recognise the refusal to replace a member with itself by the code `no_such_node`.
-        if case .refused(let reason, _) = outcome, successor.id == old.id { return try refused(refusal(409, "no_such_node", reason)) }
+        if case .refused(let reason, _) = outcome, successor.id == old.id { throw HTTPError(409, "no_such_node", reason) }
         let next: String =
             provesNames
             ? "If it was started with --cluster.join, it gets a vote by itself when it has caught up"
@@ -97,32 +91,30 @@ struct AdminRoutes: Sendable {
         return try respond(outcome, done: "\(old.name) is removed, \(name) at \(address) is \(role)")
     }
 
-    private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?, for request: WebRequest) async -> Result<
-        Membership.Member, HTTPError
-    > {
+    private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?, for request: WebRequest)
+        async throws(HTTPError) -> Membership.Member
+    {
         guard !address.contains("@") else {
-            return .failure(refusal(409, "no_such_node", "the address has a user name in it; allowed: host:port"))
+            throw HTTPError(409, "no_such_node", "the address has a user name in it; allowed: host:port")
         }
         guard listensForMembers else {
-            return .failure(
-                refusal(
-                    409, "not_listening",
-                    "this node does not listen for other members. Start it again with --cluster.listen-address, and try again"))
+            throw HTTPError(
+                409, "not_listening",
+                "this node does not listen for other members. Start it again with --cluster.listen-address, and try again")
         }
-        if let problem = HostAndPort.problem(dialling: address) { return .failure(refusal(409, "no_such_node", "\(address) \(problem)")) }
+        if let problem = HostAndPort.problem(dialling: address) { throw HTTPError(409, "no_such_node", "\(address) \(problem)") }
         let membership: Membership? = driver.snapshot.status.membership
         if let other = membership?.members.first(where: { $0.address == address && $0.id != old?.id }) {
-            return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled, which is a member already"))
+            throw HTTPError(409, "refused", "\(address) is where \(other.name) is dialled, which is a member already")
         }
         let replaced = old?.address == address ? old?.id : nil
         switch await driver.look(NodeLookup(name: name, address: address, within: budget(of: request)), replacing: replaced) {
-        case .node(let member): return .success(member)
+        case .node(let member): return member
         case .nothing(let reason):
-            return .failure(
-                refusal(
-                    409, "no_such_node",
-                    "\(name) at \(address): \(reason). Check that address first. The new node must run there, with an empty storage "
-                        + "path and --cluster.join"))
+            throw HTTPError(
+                409, "no_such_node",
+                "\(name) at \(address): \(reason). Check that address first. The new node must run there, with an empty storage "
+                    + "path and --cluster.join")
         }
     }
 
@@ -141,31 +133,22 @@ struct AdminRoutes: Sendable {
     private func change(
         _ request: WebRequest, _ effect: String, _ change: (NodeID) -> MembershipChange
     ) async throws -> WebResponse {
-        let member: Membership.Member
-        switch named(request.queryValue("member")) {
-        case .failure(let refusal): return try refused(refusal)
-        case .success(let found): member = found
-        }
+        let member: Membership.Member = try named(request.queryValue("member"))
         let outcome = await driver.request(.changeMembership(change(member.id)), within: budget(of: request))
         return try respond(outcome, done: "\(member.name) is \(effect)")
     }
 
     // MARK: Shared
 
-    struct HTTPError: Error {
-        let status: Int
-        let document: ErrorDocument
-    }
-
     /// Looks up a member by name, in this node's copy of the membership.
-    func named(_ name: String?) -> Result<Membership.Member, HTTPError> {
-        guard let name, !name.isEmpty else { return .failure(refusal(400, "bad_request", "the name of a member is missing")) }
+    func named(_ name: String?) throws(HTTPError) -> Membership.Member {
+        guard let name, !name.isEmpty else { throw HTTPError.badRequest("the name of a member is missing") }
         guard let membership = driver.snapshot.status.membership else {
-            return .failure(refusal(503, "no_membership", "this node belongs to no cluster yet. Run the command on a member"))
+            throw HTTPError(503, "no_membership", "this node belongs to no cluster yet. Run the command on a member")
         }
-        if let member = membership.members.first(where: { $0.name == name }) { return .success(member) }
+        if let member = membership.members.first(where: { $0.name == name }) { return member }
         let known = membership.members.map(\.name).sorted().joined(separator: ", ")
-        return .failure(refusal(409, "no_such_member", "no member is named \(name); the members are \(known)"))
+        throw HTTPError(409, "no_such_member", "no member is named \(name); the members are \(known)")
     }
 
     /// Encodes and decodes a command, to check that other nodes could read it. Returns the error, or nil if the command is valid.
@@ -184,17 +167,22 @@ struct AdminRoutes: Sendable {
     func respond(_ outcome: OperatorOutcome, done: String, changes: TargetChangesDocument? = nil) throws -> WebResponse {
         switch outcome {
         case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue, changes: changes))
-        case .refused(let reason, _): try refused(refusal(409, "refused", reason))
-        case .unavailable(let reason, _): try refused(refusal(503, "unavailable", reason))
-        case .unknown(let reason): try refused(refusal(504, "outcome_unknown", reason))
+        case .refused(let reason, _): throw HTTPError(409, "refused", reason)
+        case .unavailable(let reason, _): throw HTTPError(503, "unavailable", reason)
+        case .unknown(let reason): throw HTTPError(504, "outcome_unknown", reason)
         }
     }
 
-    func refusal(_ status: Int, _ error: String, _ message: String) -> HTTPError {
-        HTTPError(status: status, document: ErrorDocument(error: error, message: Redaction.text(message)))
+    /// Wraps a route, so that an `HTTPError` from its handler becomes the response.
+    func catchingErrors(of route: Route) -> Route {
+        Route(route.method, route.path, label: route.label, admission: route.admission, workload: route.workload) { request in
+            do {
+                return try await route.handler(request)
+            } catch let error as HTTPError {
+                return try json(error.document, status: error.status)
+            }
+        }
     }
-
-    func refused(_ refusal: HTTPError) throws -> WebResponse { try json(refusal.document, status: refusal.status) }
 
     func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse {
         let encoder = JSONEncoder()

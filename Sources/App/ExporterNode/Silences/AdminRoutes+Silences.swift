@@ -32,8 +32,8 @@ extension AdminRoutes {
 
     var silenceRoutes: [Route] {
         [
-            Route(.post, "/api/v1/alerts/silences") { request in try await respond(to: request, silence) },
-            Route(.delete, "/api/v1/alerts/silences") { request in try await respond(to: request, unsilence) },
+            Route(.post, "/api/v1/alerts/silences") { try json(try await silence($0)) },
+            Route(.delete, "/api/v1/alerts/silences") { try json(try await unsilence($0)) },
         ]
     }
 
@@ -55,18 +55,9 @@ extension AdminRoutes {
             + "use 'quorum-exporter alerts silence' instead\(flag)"
     }
 
-    private func respond(to request: WebRequest, _ command: (WebRequest) async throws -> SilenceOutcomeDocument) async throws -> WebResponse
-    {
-        do {
-            return try json(try await command(request))
-        } catch let refusal as HTTPError {
-            return try refused(refusal)
-        }
-    }
-
     private func silence(_ request: WebRequest) async throws -> SilenceOutcomeDocument {
         guard let seconds = request.queryValue("for").flatMap({ Int64($0) }), (1...Self.maximumSilenceSeconds).contains(seconds) else {
-            throw refusal(400, "bad_request", "for: give a number of seconds from 1 to \(Self.maximumSilenceSeconds)")
+            throw HTTPError.badRequest("for: give a number of seconds from 1 to \(Self.maximumSilenceSeconds)")
         }
         let comment: String = try silenceText("reason", request.queryValue("reason"))
         let author: String = try silenceText("author", request.queryValue("author") ?? "quorum-exporter")
@@ -79,7 +70,7 @@ extension AdminRoutes {
         let alerts: [Alert] = firing.chosen
         guard !alerts.isEmpty else {
             let hint: String = firing.waiting.isEmpty ? ". For planned work, use 'maintenance on'" : " yet. Try again when it does"
-            throw refusal(409, "no_alert", scope.chosen.alertName.map { "no \($0) fires" } ?? "no alert fires for \(scope.title)\(hint)")
+            throw HTTPError(409, "no_alert", scope.chosen.alertName.map { "no \($0) fires" } ?? "no alert fires for \(scope.title)\(hint)")
         }
         if scope.chosen.alertName == nil {
             CommandEvents.affects(
@@ -146,7 +137,7 @@ extension AdminRoutes {
         let left: [String] = kept.prefix(5).map { "the silence \($0.id) can cover other alerts too, so end it in Alertmanager" }
         guard !released.isEmpty else {
             let why: [String] = left.isEmpty ? ["no silence covers \(scope.title)"] : left
-            throw refusal(409, "no_silence", (why + session.errors).joined(separator: "; "))
+            throw HTTPError(409, "no_silence", (why + session.errors).joined(separator: "; "))
         }
         if scope.chosen.alertName == nil { CommandEvents.affects(released) }
         let named: Set<String> = Set(released).intersection(scope.chosen.names)
@@ -168,16 +159,17 @@ extension AdminRoutes {
     private func silenceText(_ name: String, _ given: String?) throws -> String {
         let text: String = Redaction.text(given ?? "").printable
         guard text.contains(where: { !$0.isWhitespace }), text.utf8.count <= Self.maximumSilenceTextBytes else {
-            throw refusal(400, "bad_request", "\(name): give a text of 1 to \(Self.maximumSilenceTextBytes) bytes")
+            throw HTTPError.badRequest("\(name): give a text of 1 to \(Self.maximumSilenceTextBytes) bytes")
         }
         return text
     }
 
     private func scope(of request: WebRequest) throws -> Scope {
         guard let silences else {
-            throw refusal(409, "no_alertmanager", "this node runs without --alert.alertmanager, so manage silences in Alertmanager itself")
+            throw HTTPError(
+                409, "no_alertmanager", "this node runs without --alert.alertmanager, so manage silences in Alertmanager itself")
         }
-        guard let sender = silences.alerts.sender else { throw refusal(503, "no_membership", "this node belongs to no cluster yet") }
+        guard let sender = silences.alerts.sender else { throw HTTPError(503, "no_membership", "this node belongs to no cluster yet") }
         let view: ClusterHealthView = driver.snapshot.view
         return Scope(
             service: silences, sender: sender, view: view, chosen: try chosen(request, view),
@@ -187,23 +179,22 @@ extension AdminRoutes {
     private func chosen(_ request: WebRequest, _ view: ClusterHealthView) throws -> SilenceScope {
         if request.queryValue("all") == "true" {
             guard request.queryValue("member") == nil, request.queryValue("label") == nil else {
-                throw refusal(400, "bad_request", "all cannot be combined with member or label")
+                throw HTTPError.badRequest("all cannot be combined with member or label")
             }
             return SilenceScope(view.targetSet.targets.map(\.name), in: view)
         }
-        switch maintained(request) {
-        case .success(.member(let member)): return SilenceScope([member.name], in: view)
-        case .success(.targets(let names, _)): return SilenceScope(names, in: view)
-        case .failure(let refusal):
+        do {
+            return SilenceScope(try maintained(request).names, in: view)
+        } catch {
             guard request.queryValue("label") == nil, let scope = request.queryValue("member").flatMap(SilenceScope.init(alertName:))
-            else { throw refusal }
+            else { throw error }
             return scope
         }
     }
 
     private func session(_ scope: Scope, readsAlerts: Bool) async throws -> SilenceSession {
         let session: SilenceSession = await SilenceSession(scope.service.alerts.settings, readsAlerts: readsAlerts)
-        guard !session.hasFailedEverywhere else { throw refusal(503, "unavailable", session.errors.joined(separator: "; ")) }
+        guard !session.hasFailedEverywhere else { throw HTTPError(503, "unavailable", session.errors.joined(separator: "; ")) }
         return session
     }
 
@@ -212,7 +203,7 @@ extension AdminRoutes {
     {
         await scope.service.match()
         guard !session.hasFailedEverywhere else {
-            throw refusal(504, "outcome_unknown", "no Alertmanager has confirmed the change. " + session.errors.joined(separator: "; "))
+            throw HTTPError(504, "outcome_unknown", "no Alertmanager has confirmed the change. " + session.errors.joined(separator: "; "))
         }
         return SilenceOutcomeDocument(
             message: message, notes: notes,

@@ -38,13 +38,13 @@ extension AdminRoutes {
     }
 
     private func dropSource(_ request: WebRequest) async throws -> WebResponse {
-        guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
+        guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
         let (given, names) = (request.queryValue("source"), driver.snapshot.view.targetSet.sources.map(\.name))
         guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
-            return try respond(.refused("there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))"), done: "")
+            throw HTTPError(409, "refused", "there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))")
         }
         guard !polledSources.contains(name) else {
-            return try respond(.refused("this node still polls \(name). Remove it from --watch.prometheus on all nodes first"), done: "")
+            throw HTTPError(409, "refused", "this node still polls \(name). Remove it from --watch.prometheus on all nodes first")
         }
         return try respond(
             await driver.request(.changeTargetSet(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
@@ -52,30 +52,23 @@ extension AdminRoutes {
 
     /// Makes a target list the active list. With `dry-run=true`, only reports what would change.
     func watch(_ request: WebRequest) async throws -> WebResponse {
-        let list: TargetList
-        switch AdminRoutes.list(request.body) {
-        case .failure(let error): return try refused(refusal(400, "bad_request", error.text))
-        case .success(let read): list = read
-        }
+        let list: TargetList = try AdminRoutes.list(request.body)
         var checked: TargetModules = TargetModules(modules.current)
         for target in list.targets where target.hasChecks {
             guard let unusable = checked.ignoredChecks(of: target).first else { continue }
-            return try refused(refusal(400, "bad_request", "\(target.name): \(unusable); remove it, or change the module"))
+            throw HTTPError.badRequest("\(target.name): \(unusable); remove it, or change the module")
         }
-        guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
+        guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
         let command = OperatorRequest.Command.changeTargetSet(.apply(list, at: node))
         // Every node must be able to decode the log entry.
         // Check that here, because a leader's own command never passes through the decoder.
-        if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
-        let predicted: Result<TargetChangesDocument, TargetSetRefusal> = changes(list, at: node)
+        if let flaw = flaw(in: command) { throw HTTPError.badRequest("the list cannot be kept: \(flaw)") }
         if request.queryValue("dry-run") == "true" {
-            guard driver.snapshot.status.leader != nil else { return try respond(.unavailable(OperatorWords.noLeader), done: "") }
-            switch predicted {
-            case .success(let changes): return try json(changes)
-            case .failure(let refusal): return try respond(.refused(OperatorWords.reason(refusal)), done: "")
-            }
+            guard driver.snapshot.status.leader != nil else { throw HTTPError(503, "unavailable", OperatorWords.noLeader) }
+            return try json(try changes(list, at: node))
         }
+        let predicted: TargetChangesDocument? = try? changes(list, at: node)
         // This node's copy may be old, so only the leader can refuse the list, or say that it is active already.
         let budget: Duration = request.timeout(atMost: Self.maximumListBudget)
         let deadline: MonotonicInstant = SystemClock.moment().monotonic + budget
@@ -87,11 +80,13 @@ extension AdminRoutes {
         }
         let count = list.targets.count
         let done: String = count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active"
-        return try respond(outcome, done: done, changes: try? predicted.get())
+        return try respond(outcome, done: done, changes: predicted)
     }
 
-    /// The difference that a list would make, or the reason why it would be refused.
-    private func changes(_ list: TargetList, at node: String) -> Result<TargetChangesDocument, TargetSetRefusal> {
+    /// The difference that a list would make.
+    ///
+    /// - Throws: the reason why the list would be refused.
+    private func changes(_ list: TargetList, at node: String) throws(HTTPError) -> TargetChangesDocument {
         let view = driver.snapshot.view
         let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
         let change: TargetSetChange?
@@ -99,7 +94,7 @@ extension AdminRoutes {
             if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
             change = try view.targetSet.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
         } catch {
-            return .failure(error)
+            throw HTTPError(409, "refused", OperatorWords.reason(error))
         }
         var document = TargetChangesDocument(change, of: view.targetSet)
         let audit: TargetAudit = TargetAudit(targets: list.targets, modules: modules.current, thresholds: thresholds)
@@ -110,31 +105,30 @@ extension AdminRoutes {
             }
             + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
-        return .success(document)
+        return document
     }
 
     /// Reads a `TargetListDocument`.
-    static func list(_ body: [UInt8]) -> Result<TargetList, RequestError> {
+    static func list(_ body: [UInt8]) throws(HTTPError) -> TargetList {
         let document: TargetListDocument
         do {
             document = try JSONDecoder().decode(TargetListDocument.self, from: Data(body))
         } catch {
-            return .failure(RequestError(text: "the body is not a target list, such as {\"targets\":[…]}"))
+            throw HTTPError.badRequest("the body is not a target list, such as {\"targets\":[…]}")
         }
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
         let patterns: PatternBudget = PatternBudget()
         for item in document.targets {
             if Target.hasUser(item.address) {
-                return .failure(
-                    RequestError(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
+                throw HTTPError.badRequest("\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one")
             }
             guard let probe = Target.Probe.allCases.first(where: { $0.label == item.probe }) else {
-                return .failure(RequestError(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
+                throw HTTPError.badRequest("\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp")
             }
             let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
             if let error = labels.compactMap({ SettingLabel.error(in: $0, patterns: patterns) }).first {
-                return .failure(RequestError(text: "\(item.name): \(error)"))
+                throw HTTPError.badRequest("\(item.name): \(error)")
             }
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
             (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
@@ -142,20 +136,18 @@ extension AdminRoutes {
             guard target.intervalMilliseconds == 0 || TargetSetTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
                 .milliseconds(target.timeoutMilliseconds) <= TargetSetTiming.range.upperBound
             else {
-                return .failure(RequestError(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h"))
+                throw HTTPError.badRequest("\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h")
             }
             targets.append(target)
         }
         let written: TargetList = TargetList(targets)
         let list: TargetList = written.maskingSecrets() ?? written
         guard list.targets.count <= TargetList.maximumTargets, list.targets.reduce(0, { $0 + $1.size }) <= TargetList.maximumBytes else {
-            return .failure(
-                RequestError(
-                    text:
-                        "the list is too long; at most \(TargetList.maximumTargets) targets and \(TargetList.maximumBytes) bytes of text"
-                ))
+            throw HTTPError.badRequest(
+                "the list is too long; at most \(TargetList.maximumTargets) targets and \(TargetList.maximumBytes) bytes of text"
+            )
         }
-        return .success(list)
+        return list
     }
 }
 
