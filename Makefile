@@ -19,7 +19,7 @@ demo: $(if $(filter --prometheus,$(DEMO_OPTIONS)),servers)
 # What `make test` runs: Swift's test targets, and Python's files. They add little to the demo's build.
 # They need no root, and only the packages of `main-bundle`.
 MAIN_TARGETS := RaftCoreTests VerdictRuleTests ExpositionTests MetricCatalogTests ScrapeRenderingTests ZlibTests
-MAIN_TARGETS += AddressesTests ClusterRecoveryTests ProtobufTests StatusDocumentsTests WatchListTests
+MAIN_TARGETS += AddressesTests SavedStateTests ProtobufTests StatusDocumentsTests WatchListTests
 MAIN_FILES := $(addprefix Tests/App/Acceptance/test_,mission.py due_alerts.py last_release.py)
 MAIN_FILES += Tests/Consensus/Acceptance/test_elections.py Tests/Metrics/DashboardTests/test_real_nodes.py
 

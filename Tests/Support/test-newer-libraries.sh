@@ -20,7 +20,7 @@ targets=(
     'TLSTests|WebSecurityTests'
     'StreamsTests|ClusterTransportTests|MetricsServerTests|OperatorCommandsTests'
     'NameResolutionTests|ProbeHTTPTests|ProbeKindsTests|TargetProbesTests'
-    'SQLiteTests|LogStorageTests|FaultyFileSystemTests|RealStoreSimulationTests|ClusterRecoveryTests'
+    'SQLiteTests|LogStorageTests|FaultyFileSystemTests|RealStoreSimulationTests|SavedStateTests'
     'ExporterConfigurationTests|ProbeOptionsTests|WatchListTests'
 )
 acceptance=(

@@ -1,6 +1,6 @@
 import Alerting
 package import ExporterConfiguration
-import HealthProbes
+import HostCollectors
 package import ProbeOptions
 import Synchronization
 

@@ -1,8 +1,8 @@
-import ClusterRecovery
 public import CommandParsing
 import Glibc
 import StatusDocuments
 import SystemIO
+import WireFormat
 
 /// `quorum-exporter backup`.
 public struct BackupCommand: ParsableCommand {

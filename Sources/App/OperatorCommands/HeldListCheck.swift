@@ -1,10 +1,10 @@
 import ClusterHealth
-import ClusterRecovery
 package import ExporterConfiguration
 package import Findings
 import RaftCore
 import StatusDocuments
 package import WatchList
+import WireFormat
 
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {

@@ -1,11 +1,11 @@
 import ClusterHealth
-import ClusterRecovery
 public import CommandParsing
 import EventRecord
 import Glibc
 import LogStorage
 import RaftCore
 import StatusDocuments
+import WireFormat
 
 /// `quorum-exporter recover`.
 public struct RecoverCommand: ParsableCommand {

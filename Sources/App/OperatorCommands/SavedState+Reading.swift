@@ -1,7 +1,7 @@
-import ClusterRecovery
 import Glibc
 import LogStorage
 import SystemIO
+import WireFormat
 
 /// A node or a backup has no target list yet.
 struct NoTargetList: Error, CustomStringConvertible {

@@ -1,7 +1,7 @@
 import ClusterHealth
-import ClusterRecovery
 import RaftCore
 import StatusDocuments
+import WireFormat
 
 extension SavedState {
     /// Table rows that describe this copy of the cluster's data, so that an operator can choose between backups and stores.

@@ -1,7 +1,7 @@
-import ClusterRecovery
 import Glibc
 import LogStorage
 import StatusDocuments
+import WireFormat
 
 /// What `recover --inspect` finds at a storage path. Scripts decide by its state whether a store may be deleted without a backup.
 enum StoreInspection {

@@ -1,5 +1,4 @@
 import ClusterHealth
-import ClusterRecovery
 import CommandParsing
 import Foundation
 import Glibc
@@ -7,6 +6,7 @@ import RaftCore
 import StatusDocuments
 import SystemIO
 import WatchList
+import WireFormat
 
 extension WatchCommand {
     /// `watch export`.

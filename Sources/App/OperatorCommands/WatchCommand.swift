@@ -1,9 +1,9 @@
 import ClusterHealth
 public import CommandParsing
+import Diagnostics
 import DocumentFiles
 import FoundationEssentials
 import Glibc
-import Remarks
 import StatusDocuments
 import WatchList
 

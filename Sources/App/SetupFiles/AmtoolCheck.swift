@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 /// Prepares the input of `amtool check-config`, and turns its output into a warning.
 public struct AmtoolCheck {

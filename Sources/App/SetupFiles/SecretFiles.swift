@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 /// The files that setup.yml names in place of a receiver or the heartbeat's URL, as in `notify: [{file: secrets/pager.url}]`.
 struct SecretFiles: Sendable {

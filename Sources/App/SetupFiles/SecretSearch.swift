@@ -1,5 +1,5 @@
+import Diagnostics
 import DocumentFiles
-import Redaction
 
 /// Finds secrets in the user's own files, such as the module file.
 enum SecretSearch {

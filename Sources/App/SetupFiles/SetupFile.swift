@@ -1,5 +1,5 @@
 import Certificates
-import EmbeddedFiles
+import DocumentFiles
 
 /// A generated file.
 public struct SetupFile: Equatable, Sendable {

@@ -1,5 +1,5 @@
+import Diagnostics
 import ExporterConfiguration
-import Remarks
 
 extension SetupGenerator {
     /// The options that name a YAML file, which can name further files.

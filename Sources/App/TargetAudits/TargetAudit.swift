@@ -1,8 +1,8 @@
-import CheckLabels
 package import ClusterHealth
 import DocumentFiles
 package import Findings
 package import ProbeKinds
+import ProbeOptions
 import StatusDocuments
 import ViewDocuments
 import WatchList

@@ -1,10 +1,10 @@
 import CommandParsing
+import Diagnostics
 import ExporterConfiguration
 import ExporterNode
 import Findings
 import Foundation
 import OperatorCommands
-import Remarks
 
 /// `quorum-exporter check-config`: finds the errors that would make `serve` exit.
 struct CheckConfig: ParsableCommand {

@@ -1,8 +1,8 @@
 import CProcessStart
 import CommandParsing
+import Diagnostics
 import Glibc
 import OperatorCommands
-import Redaction
 
 /// The entry point, which only turns arguments into commands, and errors into exit statuses.
 @main

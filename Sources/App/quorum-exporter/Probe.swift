@@ -1,6 +1,7 @@
 import Addresses
 import ClusterHealth
 import CommandParsing
+import Diagnostics
 import DocumentFiles
 import ExporterConfiguration
 import ExporterNode
@@ -9,7 +10,6 @@ import OperatorCommands
 import ProbeKinds
 import ProbeOptions
 import ProbeRuntime
-import Redaction
 import StatusDocuments
 import TargetProbes
 import WatchList

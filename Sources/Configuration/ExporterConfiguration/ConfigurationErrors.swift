@@ -1,6 +1,5 @@
+public import Diagnostics
 import DocumentFiles
-import Redaction
-public import Remarks
 
 /// All errors in a configuration. They are reported together, so that the user need not restart once for each error.
 public struct ConfigurationErrors: Error, Equatable, Sendable, CustomStringConvertible {

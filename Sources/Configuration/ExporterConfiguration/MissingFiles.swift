@@ -1,5 +1,5 @@
+import Diagnostics
 import Glibc
-import Remarks
 
 /// Explains relative paths in a configuration file that name no existing file. Such paths are relative to the working directory, but people
 /// expect them to be relative to the configuration's directory, as in Prometheus.

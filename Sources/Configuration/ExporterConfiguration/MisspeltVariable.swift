@@ -1,5 +1,5 @@
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 /// An environment variable that looks like a misspelt option.
 ///

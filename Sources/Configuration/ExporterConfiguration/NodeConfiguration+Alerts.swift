@@ -1,7 +1,7 @@
 import Alerting
 public import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 extension NodeConfiguration {
     public var holds: PageHolds {

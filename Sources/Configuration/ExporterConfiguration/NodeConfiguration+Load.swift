@@ -1,8 +1,8 @@
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
 import Findings
 import Glibc
-import Remarks
 
 extension NodeConfiguration {
     /// The security options, each with the consequence of leaving it unset. A node does not start if one of them seems to be unset by
@@ -31,8 +31,7 @@ extension NodeConfiguration {
     /// Loads a node's configuration on a machine other than the node, so the node's certificates, store and host name are not checked.
     ///
     /// - Returns: nil unless the store is known to be absent, because a machine with the store is the node itself.
-    public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationErrors) -> NodeConfiguration?
-    {
+    public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationErrors) -> NodeConfiguration? {
         var all: SettingsReader = gather(arguments, environment, .system)
         if let storage = all.value(of: OptionTable.storagePath), !isAbsent(storage.value + "/quorum.sqlite") { return nil }
         var portable: SettingsReader = all.without(["web.config.file", "web.public-logo", "storage.", "admin.", "debug."])

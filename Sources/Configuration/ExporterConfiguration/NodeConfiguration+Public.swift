@@ -1,4 +1,4 @@
-import Remarks
+import Diagnostics
 
 extension NodeConfiguration {
     /// How the public status page looks.

@@ -1,7 +1,7 @@
 public import Addresses
 public import ClusterHealth
+public import Diagnostics
 public import Findings
-public import Remarks
 
 /// One node's complete configuration, validated and immutable.
 ///

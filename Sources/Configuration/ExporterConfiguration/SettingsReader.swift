@@ -1,4 +1,4 @@
-import Remarks
+import Diagnostics
 
 /// Parses the merged settings and collects errors. Each option has the values from the source with the highest precedence.
 struct SettingsReader {

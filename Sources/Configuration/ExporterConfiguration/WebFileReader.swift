@@ -1,4 +1,4 @@
-import Remarks
+import Diagnostics
 
 /// Builds a `WebFile` from the parsed YAML settings, and collects all errors.
 struct WebFileReader {

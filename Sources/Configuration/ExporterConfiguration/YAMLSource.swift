@@ -1,5 +1,5 @@
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 /// Reads settings from a YAML file. A dotted key can be written as nested maps, as one key with dots, or as a mix of both.
 ///

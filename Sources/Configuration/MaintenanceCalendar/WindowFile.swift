@@ -1,8 +1,7 @@
 public import ClusterHealth
+public import Diagnostics
 public import ProbeOptions
 import RaftCore
-import Redaction
-public import Remarks
 import StatusDocuments
 
 /// The content of `--maintenance.file`.

@@ -1,6 +1,6 @@
 import ClusterHealth
+import Diagnostics
 import Findings
-import Redaction
 import StatusDocuments
 
 // What the cluster's own alerts about outages add to a `DueAlert`.

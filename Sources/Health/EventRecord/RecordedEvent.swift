@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 import StatusDocuments
 
 /// One thing that a node has seen or done. Nodes store and exchange it as JSON, so properties may only be added.

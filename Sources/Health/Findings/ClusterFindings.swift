@@ -1,6 +1,6 @@
 public import ClusterHealth
+import Diagnostics
 import RaftCore
-import Remarks
 
 // Merges the findings of all members, and decides which findings need no alert because another alert covers their cause.
 

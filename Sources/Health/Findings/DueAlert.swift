@@ -1,6 +1,6 @@
 public import ClusterHealth
+import Diagnostics
 import RaftCore
-import Redaction
 public import StatusDocuments
 
 /// The content of an alert, which both the cluster's posts and the metric `quorum_alert_due` use. Each of the two adds some labels. If a

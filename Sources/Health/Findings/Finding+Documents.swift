@@ -1,4 +1,4 @@
-import Remarks
+import Diagnostics
 public import StatusDocuments
 
 extension StatusDocument {

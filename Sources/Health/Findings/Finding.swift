@@ -1,6 +1,5 @@
 public import ClusterHealth
-import Redaction
-public import Remarks
+public import Diagnostics
 import StatusDocuments
 
 /// A lasting problem of the monitoring itself. Its `row`, which `FindingTable.swift` defines, decides how people are told about it.

@@ -1,7 +1,7 @@
 import ClusterHealth
+import Diagnostics
 import Exposition
 import RaftCore
-import Redaction
 
 extension Catalog {
     /// The state of each member and each target.

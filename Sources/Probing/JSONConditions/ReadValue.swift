@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 /// A value that a condition has read.
 struct ReadValue {

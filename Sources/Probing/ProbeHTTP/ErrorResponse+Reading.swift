@@ -1,6 +1,6 @@
+import Diagnostics
 import ProbeOptions
 public import ProbeRuntime
-import Redaction
 
 extension ErrorResponse {
     private static let shownBytes: Int = 512

@@ -1,4 +1,3 @@
-import CheckLabels
 import ClusterHealth
 import ProbeHTTP
 import ProbeOptions

@@ -1,5 +1,4 @@
 public import Addresses
-import CheckLabels
 import ClusterHealth
 import NameResolution
 public import ProbeOptions

@@ -1,7 +1,6 @@
+public import Diagnostics
 public import DocumentFiles
-import Redaction
 import RegularExpressions
-public import Remarks
 
 /// Loads a YAML file of options once, together with the files that it refers to. Loading blocks on the disk.
 ///

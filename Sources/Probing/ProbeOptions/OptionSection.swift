@@ -1,5 +1,5 @@
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 /// Reads one YAML mapping by key and type.
 ///

@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 /// A text that prints as `xxxxx`, also inside a value that is interpolated or dumped.
 public struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflectable {

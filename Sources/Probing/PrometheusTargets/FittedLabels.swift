@@ -1,7 +1,7 @@
-import CheckLabels
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Redaction
+import ProbeOptions
 import WatchList
 
 /// An imported target's labels, cut to the limits of `PublishedLabels`. A target is imported even if it has a bad label, because removing

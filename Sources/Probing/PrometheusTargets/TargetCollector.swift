@@ -1,7 +1,7 @@
 import Addresses
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Redaction
 import WatchList
 
 /// Turns Prometheus's targets into ours. The result does not depend on their order.

@@ -1,6 +1,6 @@
+import Diagnostics
 import DocumentFiles
 import RegularExpressions
-import Remarks
 
 /// The errors and warnings about one file.
 struct FileNotes {

@@ -1,7 +1,7 @@
 import Addresses
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 /// The settings outside a target file that affect what the file means.
 struct ListContext {

@@ -1,9 +1,9 @@
 public import ClusterHealth
+import Diagnostics
 import DocumentFiles
 import FoundationEssentials
 import Glibc
 public import RaftCore
-import Remarks
 import SystemIO
 
 /// Records which lists the recent contents of a node's target files have produced. An unchanged file can produce another list when the

@@ -1,7 +1,6 @@
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Redaction
-import Remarks
 
 /// Joins the lists of several files.
 struct ListMerger {

@@ -1,6 +1,6 @@
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
-import Remarks
 
 /// A target, and how and where a file lists it.
 struct ListedTarget {

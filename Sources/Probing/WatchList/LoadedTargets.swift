@@ -1,6 +1,6 @@
 public import ClusterHealth
+public import Diagnostics
 public import RaftCore
-public import Remarks
 
 /// The result of reading the target files without errors: the list, and the warnings about it.
 public struct LoadedTargets: Equatable, Sendable {

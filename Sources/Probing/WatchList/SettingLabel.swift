@@ -1,6 +1,6 @@
-import CheckLabels
 public import ClusterHealth
 import DocumentFiles
+import ProbeOptions
 public import RegularExpressions
 
 /// The labels that configure a target, such as `quorum_title`. Files and imports check theirs here.

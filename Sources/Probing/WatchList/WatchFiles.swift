@@ -1,8 +1,8 @@
 public import ClusterHealth
+public import Diagnostics
 import DocumentFiles
 import FoundationEssentials
 import Glibc
-public import Remarks
 
 /// The files that list the targets, in the format of Prometheus's `file_sd_configs`.
 ///

@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 extension String {
     /// The string without one pair of surrounding quotes. People copy quoted values from PromQL into settings that no shell unquotes. The

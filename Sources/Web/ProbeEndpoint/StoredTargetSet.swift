@@ -1,7 +1,7 @@
 package import ClusterHealth
-import ClusterRecovery
 package import NodeReplica
 package import RaftCore
+import WireFormat
 
 /// The target set as of the last entry in a node's store. `/probe` needs it after a restart to obey the label `quorum_probers`, because the
 /// node applies its log only once it has a leader.

@@ -1,4 +1,4 @@
-import EmbeddedFiles
+import DocumentFiles
 
 /// A file of the public page that never changes.
 public struct PublicFile: Sendable {

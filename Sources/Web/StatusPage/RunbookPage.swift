@@ -1,4 +1,4 @@
-import EmbeddedFiles
+import DocumentFiles
 
 /// The page at `/runbooks`, to which every alert links: `docs/runbooks.md` as HTML.
 ///

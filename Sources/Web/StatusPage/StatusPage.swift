@@ -1,4 +1,4 @@
-import EmbeddedFiles
+import DocumentFiles
 
 /// The page at `/`: one document with its style and scripts inside, which needs nothing from elsewhere.
 ///

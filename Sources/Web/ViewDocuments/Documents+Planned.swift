@@ -1,6 +1,6 @@
 package import ClusterHealth
+import Diagnostics
 import RaftCore
-import Redaction
 import StatusDocuments
 import WatchList
 

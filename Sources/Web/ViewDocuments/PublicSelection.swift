@@ -1,7 +1,7 @@
 package import ClusterHealth
+import Diagnostics
 package import PublicPage
 import RaftCore
-import Redaction
 import StatusDocuments
 
 /// The targets that the user has published. This is the only way from the view to the public port.

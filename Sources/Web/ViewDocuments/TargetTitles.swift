@@ -1,6 +1,6 @@
 package import ClusterHealth
+import Diagnostics
 import ProbeKinds
-import Redaction
 import Synchronization
 import WatchList
 

@@ -1,5 +1,6 @@
 import Alerting
 import ClusterHealth
+import Diagnostics
 import ExporterConfiguration
 import Exposition
 import Foundation
@@ -7,7 +8,6 @@ import Logging
 import MetricCatalog
 import NodeReplica
 import RaftCore
-import Remarks
 import StatusDocuments
 import StatusPage
 import TestSupport

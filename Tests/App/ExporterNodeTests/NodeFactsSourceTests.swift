@@ -12,7 +12,7 @@ import WireFormat
 
 @testable import ClusterTransport
 @testable import ExporterNode
-@testable import HealthProbes
+@testable import HostCollectors
 @testable import MetricsServer
 
 /// The numbers that a node exports of itself, and the counts around its replica.

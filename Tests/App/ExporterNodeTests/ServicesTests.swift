@@ -1,7 +1,7 @@
 import ClusterHealth
 import Findings
 import Foundation
-import HealthProbes
+import HostCollectors
 import Lifecycle
 import LogStorage
 import Logging

@@ -1,8 +1,8 @@
 import ClusterHealth
+import Diagnostics
 import Foundation
 import ProbeOptions
 import RaftCore
-import Remarks
 import Testing
 
 @testable import MaintenanceCalendar

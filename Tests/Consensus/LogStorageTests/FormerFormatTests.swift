@@ -124,7 +124,7 @@ import Zlib
         return view
     }
 
-    /// The store of one of three nodes. `ClusterRecoveryTests` has its backup, made just before it stopped.
+    /// The store of one of three nodes. `SavedStateTests` has its backup, made just before it stopped.
     @Test func aStoreWithHistoryOpensWithItsOutages() throws {
         let view = try lastView(in: "store-ace37b2.gz.txt")
         let history = try #require(view.uptime)
@@ -246,7 +246,7 @@ import Zlib
         try store.close()
     }
 
-    /// Release 1.3.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    /// Release 1.3.0 wrote it, and `SavedStateTests` has its backup.
     @Test func aStoreOpensAfterItHasHealedBesideALeader() throws {
         let view: ClusterHealthView = try lastView(in: "store-5b0d5d96.gz.txt")
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
@@ -254,7 +254,7 @@ import Zlib
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
-    /// Release 1.4.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    /// Release 1.4.0 wrote it, and `SavedStateTests` has its backup.
     @Test func aStoreOpensWithTheTargetsOwnHolds() throws {
         let view: ClusterHealthView = try lastView(in: "store-ec91297b.gz.txt")
         let down: [OpenOutages.Item] = OpenOutages(undecided: view).targets
@@ -263,7 +263,7 @@ import Zlib
         #expect(down.map { $0.details.page != nil } == [true, true, false])
     }
 
-    /// Release 1.5.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    /// Release 1.5.0 wrote it, and `SavedStateTests` has its backup.
     @Test func aStoreOpensWithDatabasesAndATokenInAName() throws {
         let view: ClusterHealthView = try lastView(in: "store-c6657c6d.gz.txt")
         let down: [String] = OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }

@@ -1,8 +1,8 @@
 import Alerting
 import ClusterHealth
+import Diagnostics
 import Findings
 import RaftCore
-import Remarks
 import Testing
 
 @Suite struct FindingAlertTests {

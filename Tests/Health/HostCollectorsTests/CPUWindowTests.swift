@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HealthProbes
+@testable import HostCollectors
 
 @Suite struct CPUWindowTests {
     /// The machine is busy for the first 45 s, and then idle.

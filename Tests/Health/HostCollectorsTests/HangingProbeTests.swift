@@ -1,5 +1,5 @@
 import ClusterHealth
-import HealthProbes
+import HostCollectors
 import TestSupport
 import Testing
 

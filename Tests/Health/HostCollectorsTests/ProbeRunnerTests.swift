@@ -1,6 +1,6 @@
 import ClusterHealth
 import Foundation
-import HealthProbes
+import HostCollectors
 import TestSupport
 import Testing
 

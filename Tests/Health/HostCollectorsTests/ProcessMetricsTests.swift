@@ -1,5 +1,5 @@
 import ClusterHealth
-import HealthProbes
+import HostCollectors
 import Testing
 
 @Suite struct ProcessMetricsTests {

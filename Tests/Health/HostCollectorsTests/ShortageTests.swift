@@ -1,7 +1,7 @@
 import ClusterHealth
 import Findings
 import Foundation
-import HealthProbes
+import HostCollectors
 import Testing
 
 /// From the kernel's files to the finding. Sizes are in MiB.

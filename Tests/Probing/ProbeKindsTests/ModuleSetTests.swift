@@ -1,8 +1,8 @@
 import ClusterHealth
+import Diagnostics
 import ProbeKinds
 import ProbeOptions
 import RaftCore
-import Remarks
 import Testing
 
 struct ModuleSetTests {

@@ -1,5 +1,5 @@
-import CheckLabels
 import ClusterHealth
+import ProbeOptions
 import PrometheusTargets
 import Testing
 

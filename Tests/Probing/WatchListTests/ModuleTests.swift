@@ -1,6 +1,6 @@
 import Addresses
 import ClusterHealth
-import Remarks
+import Diagnostics
 import Testing
 
 @testable import WatchList

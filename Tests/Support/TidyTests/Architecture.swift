@@ -3,7 +3,7 @@ enum Architecture {
     /// No clock, no randomness, no disk, no network, no log: values in, values out.
     static let pure: Set = [
         "RaftCore", "ClusterHealth", "Alerting", "ProbeScheduling", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments",
-        "Redaction", "Findings", "Remarks",
+        "Diagnostics", "Findings",
     ]
 
     /// Who may write log lines.

@@ -20,7 +20,7 @@ struct LayerTests {
         expectFound(layers.importsGoDown, "Sources/Probing/WatchList/A.swift", "import NodeReplica")
         expectFound(layers.importsGoDown, "Sources/Support/TLS/A.swift", "import RaftCore")
         expectFound(layers.importsGoDown, "Sources/Other/New/A.swift", "")
-        expectQuiet(layers.importsGoDown, "Sources/Health/Alerting/A.swift", "import RaftCore\nimport Findings\nimport Redaction")
+        expectQuiet(layers.importsGoDown, "Sources/Health/Alerting/A.swift", "import RaftCore\nimport Findings\nimport Diagnostics")
     }
 
     @Test func eachModulesTestsAreInItsGroup() throws {

@@ -2,6 +2,7 @@ import Addresses
 import AlertmanagerAPI
 import ClusterHealth
 import ClusterTransport
+import Diagnostics
 import EventLoops
 public import ExporterConfiguration
 public import Findings
@@ -12,7 +13,6 @@ import MaintenanceCalendar
 import MetricsServer
 import ProbeKinds
 import RaftCore
-import Remarks
 import StatusDocuments
 import Streams
 import SystemIO

@@ -1,5 +1,5 @@
 import ExporterConfiguration
-import HealthProbes
+import HostCollectors
 import Lifecycle
 import MetricsServer
 

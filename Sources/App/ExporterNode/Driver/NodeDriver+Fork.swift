@@ -1,5 +1,4 @@
 import ClusterHealth
-import ClusterRecovery
 import EventRecord
 import Foundation
 import LogStorage
@@ -7,6 +6,7 @@ import Logging
 import NodeReplica
 import RaftCore
 import Synchronization
+import WireFormat
 
 extension NodeDriver {
     private static let backupPrefix: String = "replaced"

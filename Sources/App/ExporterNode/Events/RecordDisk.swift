@@ -1,7 +1,7 @@
 import ClusterHealth
 import EventRecord
 import ExporterConfiguration
-import HealthProbes
+import HostCollectors
 import RaftCore
 import StatusDocuments
 import Synchronization

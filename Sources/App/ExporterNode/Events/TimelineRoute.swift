@@ -1,9 +1,9 @@
 import ClusterHealth
+import Diagnostics
 import EventRecord
 import MetricsServer
 import NodeReplica
 import RaftCore
-import Redaction
 import StatusDocuments
 import ViewDocuments
 import WatchList

@@ -1,5 +1,5 @@
 import Findings
-import HealthProbes
+import HostCollectors
 import Lifecycle
 
 /// Reads files at an interval until shutdown. The reads run on a separate thread, so that a hung disk blocks only that thread.

@@ -1,6 +1,6 @@
 import ClusterHealth
 import ExporterConfiguration
-import HealthProbes
+import HostCollectors
 import Lifecycle
 import Logging
 import MetricCatalog

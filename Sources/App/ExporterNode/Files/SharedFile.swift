@@ -1,4 +1,5 @@
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
 import ExporterConfiguration
 import Findings
@@ -7,7 +8,6 @@ import Lifecycle
 import Logging
 import ProbeOptions
 import RaftCore
-import Remarks
 import Synchronization
 
 /// What a node reads from a file that should be the same on all nodes.

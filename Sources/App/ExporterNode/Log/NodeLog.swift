@@ -1,8 +1,8 @@
+import Diagnostics
 import ExporterConfiguration
 import Foundation
 import Glibc
 import Logging
-import Redaction
 import StatusDocuments
 import Synchronization
 

@@ -1,8 +1,8 @@
 import ClusterHealth
+import Diagnostics
 import MetricsServer
 import NodeReplica
 import RaftCore
-import Redaction
 import StatusDocuments
 import ViewDocuments
 import WireFormat

@@ -1,8 +1,8 @@
 import ClusterHealth
+import Diagnostics
 import MetricsServer
 import NodeReplica
 import ProbeRuntime
-import Redaction
 import TargetProbes
 import ViewDocuments
 

@@ -1,9 +1,9 @@
 package import ClusterHealth
+import Diagnostics
 import NameResolution
 import ProbeHTTP
 import ProbeKinds
 package import ProbeRuntime
-import Redaction
 package import StatusDocuments
 import ViewDocuments
 import WatchList

@@ -2,7 +2,7 @@ import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
 import Findings
-import HealthProbes
+import HostCollectors
 import Lifecycle
 import LogStorage
 import Logging

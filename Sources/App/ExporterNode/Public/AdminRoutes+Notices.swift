@@ -1,7 +1,7 @@
 import ClusterHealth
+import Diagnostics
 import MetricsServer
 import NodeReplica
-import Redaction
 import StatusDocuments
 import ViewDocuments
 import WireFormat

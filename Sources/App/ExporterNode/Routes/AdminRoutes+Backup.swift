@@ -1,5 +1,4 @@
 import ClusterHealth
-import ClusterRecovery
 import MetricsServer
 import NodeReplica
 import RaftCore

@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 import StatusDocuments
 
 /// What a handler on the admin socket throws to respond with an error. `AdminRoutes.catchingErrors` turns it into the response.

@@ -1,5 +1,6 @@
 import Alerting
 import ClusterHealth
+import Diagnostics
 import ExporterConfiguration
 import Exposition
 import Findings
@@ -8,7 +9,6 @@ import MetricCatalog
 import MetricsServer
 import NodeReplica
 import RaftCore
-import Remarks
 import ScrapeRendering
 import StatusDocuments
 import StatusPage

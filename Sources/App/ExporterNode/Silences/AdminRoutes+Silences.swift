@@ -1,10 +1,10 @@
 import Alerting
 import AlertmanagerAPI
 import ClusterHealth
+import Diagnostics
 import MetricsServer
 import NodeReplica
 import RaftCore
-import Redaction
 import StatusDocuments
 import ViewDocuments
 

@@ -1,4 +1,4 @@
-import HealthProbes
+import HostCollectors
 import LogStorage
 import Logging
 import Synchronization

@@ -4,7 +4,7 @@ import ClusterHealth
 import ClusterTransport
 import Exposition
 import Findings
-import HealthProbes
+import HostCollectors
 import LogStorage
 import MetricCatalog
 import NameResolution

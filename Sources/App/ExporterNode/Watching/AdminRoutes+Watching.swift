@@ -1,11 +1,11 @@
 import ClusterHealth
+import Diagnostics
 import Findings
 import Foundation
 import MetricsServer
 import NodeReplica
 import ProbeKinds
 import RaftCore
-import Redaction
 import RegularExpressions
 import StatusDocuments
 import TargetAudits

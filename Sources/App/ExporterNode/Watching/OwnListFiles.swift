@@ -1,9 +1,9 @@
 import ClusterHealth
+import Diagnostics
 import Foundation
 import NodeReplica
 import ProbeKinds
 import RaftCore
-import Remarks
 import Synchronization
 import WatchList
 

@@ -1,11 +1,11 @@
 import ClusterHealth
+import Diagnostics
 import Findings
 import Lifecycle
 import Logging
 import NodeReplica
 import ProbeKinds
 import RaftCore
-import Remarks
 import StatusDocuments
 import WatchList
 

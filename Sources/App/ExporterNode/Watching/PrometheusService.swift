@@ -2,7 +2,7 @@ import ClusterHealth
 import ExporterConfiguration
 import Findings
 import FoundationEssentials
-import HealthProbes
+import HostCollectors
 import Lifecycle
 import Logging
 import NodeReplica

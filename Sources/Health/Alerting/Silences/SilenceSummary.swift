@@ -1,5 +1,5 @@
 import ClusterHealth
-import Redaction
+import Diagnostics
 public import StatusDocuments
 
 /// Who has silenced what, from the silences of all Alertmanagers that respond.

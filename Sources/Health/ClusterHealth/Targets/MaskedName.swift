@@ -1,5 +1,5 @@
+import Diagnostics
 import RaftCore
-import Redaction
 
 /// The form in which a name or a label with a secret is published: the secret is masked, and a checksum is appended.
 ///

@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 
 /// The states of all targets at one moment, with counting and filtering.
 ///

@@ -1,5 +1,5 @@
-import CheckLabels
 import ClusterHealth
+import ProbeOptions
 import ProbeRuntime
 
 /// A kind of probe that a target's labels can change.

@@ -1,8 +1,8 @@
 public import ClusterHealth
+public import Diagnostics
 import DocumentFiles
 public import ProbeOptions
 import RaftCore
-public import Remarks
 
 /// The modules of a `blackbox.yml`, and the built-in ones.
 ///

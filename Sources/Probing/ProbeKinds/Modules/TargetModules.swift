@@ -1,6 +1,6 @@
-import CheckLabels
 public import ClusterHealth
 import DocumentFiles
+import ProbeOptions
 import ProbeRuntime
 
 /// Gives targets their modules with their checks applied. Targets with the same labels share the result, and so its compiled patterns.

@@ -1,4 +1,3 @@
-import CheckLabels
 import DocumentFiles
 import JSONConditions
 import ProbeHTTP

@@ -1,5 +1,5 @@
-import CheckLabels
 import ProbeHTTP
+import ProbeOptions
 import ProbeRuntime
 import Zlib
 

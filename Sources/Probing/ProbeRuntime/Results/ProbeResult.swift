@@ -1,8 +1,8 @@
 public import ClusterHealth
+import Diagnostics
 import EventLoops
 public import NameResolution
 public import RaftCore
-import Redaction
 
 /// How one probe ended, and what it measured.
 public struct ProbeResult: Sendable {

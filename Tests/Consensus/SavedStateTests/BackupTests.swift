@@ -1,5 +1,4 @@
 import ClusterHealth
-import ClusterRecovery
 import Foundation
 import RaftCore
 import TestSupport

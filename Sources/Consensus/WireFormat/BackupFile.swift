@@ -1,6 +1,5 @@
 import ClusterHealth
 import RaftCore
-import WireFormat
 
 /// The file format of a backup.
 ///

@@ -1,4 +1,4 @@
-import EmbeddedFiles
+import DocumentFiles
 import Foundation
 import TestSupport
 import Testing

@@ -1,6 +1,5 @@
 public import ClusterHealth
 public import RaftCore
-import WireFormat
 
 /// Why a store or a backup cannot be used for a recovery. The description continues a sentence that begins with the file's name.
 public struct RecoveryError: Error, Equatable, CustomStringConvertible {

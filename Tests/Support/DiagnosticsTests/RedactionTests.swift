@@ -1,4 +1,4 @@
-import Redaction
+import Diagnostics
 import Testing
 
 @Suite struct RedactionTests {
