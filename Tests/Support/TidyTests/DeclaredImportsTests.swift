@@ -13,13 +13,13 @@ struct DeclaredImportsTests {
     @Test func anIndirectDependencyIsNotDeclared() {
         let rule: Rule = Manifest(
             """
-            .target(name: "A", path: "Sources/G/A"), .target(name: "AB", dependencies: ["A"], path: "Sources/G/AB"),
+            .target(name: "A"), .target(name: "AB", dependencies: ["A"]),
             .testTarget(
-                name: "C", dependencies: ["AB"],
-                path: "Tests/G/Other", exclude: ["A"]),
+                name: "C",
+                dependencies: ["AB"], exclude: ["A"]),
             """
         ).undeclaredImports
-        expectFound(rule, "Tests/G/Other/Deep/X.swift", "@testable import A")
+        expectFound(rule, "Tests/G/C/Deep/X.swift", "@testable import A")
         expectFound(rule, "Sources/G/A/X.swift", "package import AB")
         expectQuiet(rule, "Sources/G/AB/X.swift", "import A\nimport Foundation")
     }
@@ -32,17 +32,16 @@ private struct Manifest {
     struct Module {
         let name: String
         let dependencies: [String]
-        let path: String
     }
 
     init(_ text: String) {
-        modules = text.matches(of: #/name: "([^"]+)",\s*(?:dependencies: \[([^\]]*)\],\s*)?path: "([^"]+)"/#).map { match in
+        modules = text.matches(of: #/(?:[tT]arget|Library)\(\s*name: "([^"]+)"(?:,\s*dependencies: \[([^\]]*)\])?/#).map { match in
             let names: [Substring] = (match.2 ?? "").split { $0.isWhitespace || $0 == "," || $0 == "\"" }
-            return Module(name: String(match.1), dependencies: names.map { String($0) }, path: "\(match.3)/")
+            return Module(name: String(match.1), dependencies: names.map { String($0) })
         }
     }
 
-    func module(of file: SourceFile) -> Module? { modules.first { file.path.hasPrefix($0.path) } }
+    func module(of file: SourceFile) -> Module? { modules.first { $0.name == file.target } }
 
     func undeclaredImports(_ file: SourceFile) -> [Violation] {
         guard let own = module(of: file) else { return [] }

@@ -6,10 +6,8 @@ struct LayerTests {
     private let layers: Layers
 
     init() throws {
-        let paths: [(String, String)] = try Repository.text("Package.swift")
-            .matches(of: #/name: "([^"]+)",\s*(?:dependencies: \[[^\]]*\],\s*)?path: "Sources/(\w+)/#)
-            .map { (String($0.1), String($0.2)) }
-        layers = Layers(groups: Dictionary(uniqueKeysWithValues: paths))
+        let parts: [[Substring]] = Repository.paths(below: "Sources", ending: "").map { $0.split(separator: "/") }.filter { $0.count > 3 }
+        layers = Layers(groups: Dictionary(parts.map { (String($0[2]), String($0[1])) }) { first, _ in first })
     }
 
     @Test func aModuleImportsOnlyFromItsGroupAndFromLowerLayers() throws { try expectClean(layers.importsGoDown) }
