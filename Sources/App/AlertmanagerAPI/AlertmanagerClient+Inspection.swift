@@ -21,7 +21,8 @@ extension AlertmanagerClient {
         let counters: Result<NotificationCounters, Failure> = await counters()
         let (gossip, routing, version): (Gossip?, Routing?, String?) = await status()
         var inspection: Inspection = Inspection(counters: counters, roles: routing?.roles(for: sender, targets: targets), gossip: gossip)
-        (inspection.version, inspection.routing) = (version, routing)
+        inspection.version = version
+        inspection.routing = routing
         return inspection
     }
 

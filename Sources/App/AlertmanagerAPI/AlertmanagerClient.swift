@@ -37,7 +37,9 @@ package struct AlertmanagerClient: Sendable {
     private static let maximumResponseBytes: Int = 128 << 20
 
     package init(url: String, settings: NodeConfiguration.Alerts, timeout: Duration) {
-        (self.url, options, self.timeout) = (url, AlertmanagerOptions(settings), timeout)
+        self.url = url
+        options = AlertmanagerOptions(settings)
+        self.timeout = timeout
     }
 
     package mutating func perform(_ action: DeliveryRequest.Action) async -> DeliveryOutcome {
@@ -68,7 +70,8 @@ package struct AlertmanagerClient: Sendable {
                 var listed: ListedAlert = ListedAlert(
                     Alert(labels: labels(document.labels), annotations: labels(document.annotations)),
                     startsAt: time(document.startsAt), endsAt: time(document.endsAt))
-                (listed.receivers, listed.isSuppressed) = (document.receivers?.map(\.name) ?? [], document.status?.state == "suppressed")
+                listed.receivers = document.receivers?.map(\.name) ?? []
+                listed.isSuppressed = document.status?.state == "suppressed"
                 listed.isSilenced = document.status?.silencedBy?.isEmpty == false
                 listed.updatedAt = time(document.updatedAt)
                 return listed

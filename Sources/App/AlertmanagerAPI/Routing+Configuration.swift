@@ -39,9 +39,12 @@ extension Routing.Route {
         self = parent
         guard let own = LabelFilter(node) else { return nil }
         filter = own
-        (receiver, continues) = (node["receiver"]?.word ?? receiver, node["continue"]?.boolean ?? false)
-        (groupWait, repeatInterval) = (node["group_wait"]?.duration ?? groupWait, node["repeat_interval"]?.duration ?? repeatInterval)
-        (groupInterval, children) = (node["group_interval"]?.duration ?? groupInterval, [])
+        receiver = node["receiver"]?.word ?? receiver
+        continues = node["continue"]?.boolean ?? false
+        groupWait = node["group_wait"]?.duration ?? groupWait
+        repeatInterval = node["repeat_interval"]?.duration ?? repeatInterval
+        groupInterval = node["group_interval"]?.duration ?? groupInterval
+        children = []
         groupBy = node["group_by"]?.items.map(\.word) ?? groupBy
         let inherited: Routing.Route = self
         for item in node["routes"]?.items ?? [] {

@@ -19,8 +19,8 @@ struct DemoTimelines {
             let (names, since) = outages.removeValue(forKey: rack)
         else { return [] }
         let single: String? = names.count == 1 ? names.first : nil
-        let (flag, query): (String, String) =
-            single.map { ("--target \($0)", "target=\($0)") } ?? ("--label rack=\(rack)", "label=rack:\(rack)")
+        let flag: String = single.map { "--target \($0)" } ?? "--label rack=\(rack)"
+        let query: String = single.map { "target=\($0)" } ?? "label=rack:\(rack)"
         let request: HTTPRequest = HTTPRequest(endpoint: .loopback(port: leader.webPort), path: "/api/v1/timeline?\(query)&since=\(since)")
         let outcome: HTTPOutcome = HTTPFetch.all([request], within: 3) { StopSignals.count > 0 }[0]
         guard let timeline = DocumentReader.document(TimelineDocument.self, outcome) else { return [] }

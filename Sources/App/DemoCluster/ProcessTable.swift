@@ -144,7 +144,8 @@ struct ProcessTable {
     }
 
     private func spawn(_ name: String, _ executable: String, _ arguments: [String], _ logPath: String) throws(DemoError) -> pid_t {
-        let (texts, input): ([String], CInt) = ([executable] + arguments + environment, (orders[name] ?? lifeline).readEnd)
+        let texts: [String] = [executable] + arguments + environment
+        let input: CInt = (orders[name] ?? lifeline).readEnd
         let pid: pid_t = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, 1 + arguments.count, input, logPath)
         guard pid > 0 else { throw .cannotStart(executable, reason: systemReason(-pid)) }
         return pid

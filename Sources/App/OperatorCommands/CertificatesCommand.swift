@@ -147,7 +147,8 @@ extension CertificatesCommand {
         }
 
         func words(_ ca: CertificateAuthority, until end: Int64) -> String {
-            let (certificate, key) = (place.path(name, "pem"), place.path(name, "key"))
+            let certificate = place.path(name, "pem")
+            let key = place.path(name, "key")
             let (owner, use) =
                 client
                 ? ("client \(name)", "In Prometheus's tls_config: cert_file, key_file, and authority.pem as ca_file")
@@ -215,7 +216,10 @@ private struct CertificateDocument: Encodable {
 
     init(_ certificate: CertificateDescription, of file: String, now: Int64) {
         self.file = file
-        (name, names, issuer, ca) = (certificate.name, certificate.names, certificate.issuer, certificate.isCA)
+        name = certificate.name
+        names = certificate.names
+        issuer = certificate.issuer
+        ca = certificate.isCA
         starts = Timestamp(milliseconds: certificate.notBeforeSeconds * 1_000)
         expires = Timestamp(milliseconds: certificate.notAfterSeconds * 1_000)
         valid = certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds

@@ -51,11 +51,13 @@ public struct EventsCommand: ParsableCommand {
         for _ in 1..<Self.maximumRequests {
             guard let older = timeline.older, timeline.events.count < limit else { break }
             let next: TimelineDocument = try page(from: start, to: older)
-            (timeline.events, timeline.older) = (next.events + timeline.events, next.older)
+            timeline.events = next.events + timeline.events
+            timeline.older = next.older
             timeline.missing += next.missing.filter { [known = timeline.missing] in !known.contains($0) }
         }
         if let cut = timeline.events.dropLast(limit).last {
-            (timeline.events, timeline.older) = (timeline.events.suffix(limit), Timestamp(milliseconds: cut.at.milliseconds + 1))
+            timeline.events = timeline.events.suffix(limit)
+            timeline.older = Timestamp(milliseconds: cut.at.milliseconds + 1)
         }
         timeline.markRoutine()
         try output.write(

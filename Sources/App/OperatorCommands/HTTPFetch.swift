@@ -45,7 +45,8 @@ package enum HTTPFetch {
     ///   - isCancelled: polled while waiting. Once it returns true, the requests in flight fail.
     /// - Returns: an outcome for each request, in their order.
     package static func all(_ requests: [HTTPRequest], within seconds: Double, isCancelled: () -> Bool = { false }) -> [HTTPOutcome] {
-        let (probes, pending) = (OneOffProbes(), DispatchGroup())
+        let probes = OneOffProbes()
+        let pending = DispatchGroup()
         let outcomes = Mutex(requests.map { _ in HTTPOutcome.failed("the address is no valid URL") })
         for (index, request) in requests.enumerated() {
             guard let download = download(request, within: seconds) else { continue }
@@ -65,7 +66,8 @@ package enum HTTPFetch {
     private static func download(_ request: HTTPRequest, within seconds: Double) -> ProbeRequest? {
         guard let url = HTTPURL(request.endpoint.origin + request.path) else { return nil }
         var message = ProbeHTTP.HTTPRequest(url)
-        (message.method, message.body) = (request.method, request.body)
+        message.method = request.method
+        message.body = request.body
         message.headers["Accept"] = "application/json"
         // Tell the node the timeout. If the node has no outcome by then, it says so half a second before the client gives up.
         message.headers["X-Prometheus-Scrape-Timeout-Seconds"] = "\(seconds)"

@@ -50,7 +50,8 @@ extension MaintenanceCommand {
         }
 
         public func run() throws {
-            let (seconds, query) = (try MaintenanceCommand.seconds(duration), try chosen.query())
+            let seconds = try MaintenanceCommand.seconds(duration)
+            let query = try chosen.query()
             let parameters: [(String, String?)] = query + [("for", "\(seconds)"), ("reason", reason)]
             let start: (time: Timestamp, words: String)? = try at.map(MaintenanceCommand.start)
             let administration: Administration = Administration(node: try options.node(), seconds: limit.timeout)
@@ -128,7 +129,8 @@ extension MaintenanceCommand {
                 case .responded(404, _): TargetsDocument(total: 0, targets: [])
                 case .responded, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
                 }
-            let (targets, omitted) = (found.targets, found.total - found.targets.count)
+            let targets = found.targets
+            let omitted = found.total - found.targets.count
             let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []
             let unmatched: [String] = output.isJSON ? [] : MaintenanceCommand.unmatched(status.plannedMaintenance ?? [], at: node)
             guard isPlanned else {
@@ -153,7 +155,8 @@ extension MaintenanceCommand {
 
     /// Parses `--at`, and returns the start time with a line that confirms it to the user.
     private static func start(_ text: String) throws(ValidationError) -> (time: Timestamp, words: String) {
-        let (zone, now): (ZoneRules?, Int64) = (zone, Int64(Date().timeIntervalSince1970))
+        let zone: ZoneRules? = zone
+        let now: Int64 = Int64(Date().timeIntervalSince1970)
         do throws(StartTime.Refusal) {
             let start: Int64 = try StartTime.parse(text, zone: zone, now: now)
             let words: String = "it starts \((zone ?? .utc).text(of: start)), in \(Words.span(seconds: Double(start - now)))"

@@ -73,7 +73,8 @@ public struct RecoverCommand: ParsableCommand {
         let store = try StoppedStore(path: storagePath)
         guard let state = try restored ?? SavedState(in: store) else { throw noStore }
         let old = restored == nil ? nil : Self.replaced(in: store)
-        let (name, members) = (memberName ?? old?.member ?? state.memberName, state.view.membership?.members ?? [])
+        let name = memberName ?? old?.member ?? state.memberName
+        let members = state.view.membership?.members ?? []
         let others = Words.list(members.map(\.name).filter { $0 != name }.sorted()).printable
         guard let member = members.first(where: { $0.name == name }) else {
             throw CommandFailure(description: "\(name.printable) is not a member in this data. --cluster.member selects one of \(others)")

@@ -26,7 +26,10 @@ struct StopVerdict: Encodable, Equatable {
     }
 
     init(_ member: String, _ reason: Reason, _ message: String) {
-        (self.member, canStop, self.reason, self.message) = (member, reason == .quorumHolds, reason, message)
+        self.member = member
+        canStop = reason == .quorumHolds
+        self.reason = reason
+        self.message = message
     }
 }
 

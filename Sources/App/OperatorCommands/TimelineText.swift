@@ -14,7 +14,8 @@ package enum TimelineText {
         let events: [TimelineDocument.Event] = timeline.events.filter { showsRoutine || $0.routine != true }
         let observers: [String] = events.map { $0.isObservation ? $0.nodes.joined(separator: " ").printable : "" }
         let width: Int = observers.map(\.count).max() ?? 0
-        var (lines, heading): ([String], String) = ([], "")
+        var lines: [String] = []
+        var heading: String = ""
         for (event, nodes) in zip(events, observers) {
             let time: LocalTime = local(event.at)
             let day: String = "\(time.date) (\(time.zone))"

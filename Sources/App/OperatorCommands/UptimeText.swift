@@ -30,7 +30,8 @@ enum UptimeText {
     private static let limitNote: String = "--limit shows more"
 
     private static func period(of found: UptimeDocument) -> String {
-        let (window, covered): (String, String?) = (found.window.printable, found.coveredSeconds.map(Words.span))
+        let window: String = found.window.printable
+        let covered: String? = found.coveredSeconds.map(Words.span)
         guard let from = found.from, let to = found.to else {
             return "in the last " + (covered.map { "\($0) (there is no history for all of \(window))" } ?? window)
         }
@@ -47,7 +48,8 @@ enum UptimeText {
         let averaged: [String] = ["OUTAGES", "DOWN", "MAINTENANCE", "NO DATA"].map { hasGroups ? "AVG " + $0 : $0 }
         var cells: [[String]] = [[head, "TARGETS", "UPTIME"] + averaged + ["NOT COVERED"]]
         for row in rows {
-            let (uptime, count): (UptimeTotalsDocument, Double) = (row.uptime, Double(max(1, row.targets ?? 1)))
+            let uptime: UptimeTotalsDocument = row.uptime
+            let count: Double = Double(max(1, row.targets ?? 1))
             let name: String = row.name.isEmpty ? "(none)" : row.title ?? row.name
             let spans: [String] = [uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds].map { span($0 / count) }
             let uncovered: Double = periodSeconds.map { row.uncoveredSeconds(of: $0) / count / $0 } ?? 0

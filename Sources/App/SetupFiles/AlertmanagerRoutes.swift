@@ -76,7 +76,8 @@ struct AlertmanagerRoutes: Sendable {
         ]
         let builtIn: Int = receivers.count
         var existing: [String: String] = [:]
-        (existing["pager"], existing["tickets"]) = (pages.first?.existingName, (warnings ?? pages).first?.existingName)
+        existing["pager"] = pages.first?.existingName
+        existing["tickets"] = (warnings ?? pages).first?.existingName
         existing["heartbeat"] = existingSwitch
         var audiences: [(title: String, receivers: [Receiver])] = [
             (warnings == nil ? "Pages and warnings" : "Pages", pages), ("Warnings", warnings ?? []),
@@ -101,7 +102,8 @@ struct AlertmanagerRoutes: Sendable {
         guard existingSwitch == nil || !people.contains(where: { $0.existingName == existingSwitch }) else {
             throw SetupError("heartbeat names a receiver of people; it gets a request every minute, so give it a dead man's switch")
         }
-        (self.receivers, self.existing) = (receivers.filter { existing[$0.name] == nil }, existing)
+        self.receivers = receivers.filter { existing[$0.name] == nil }
+        self.existing = existing
         let formats: [String] = audiences.filter { !$0.receivers.isEmpty }.map {
             "\($0.title) go to: \($0.receivers.map(\.summary).joined(separator: ", "))"
         }

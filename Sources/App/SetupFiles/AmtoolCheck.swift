@@ -19,7 +19,8 @@ public struct AmtoolCheck {
         // has.
         if !plan.runsAlertmanager { whole["route"] = .map([YAMLValue.Entry(key: "receiver", value: .text("quorum-nobody"))]) }
         values = Self.texts(in: whole)
-        (configuration, self.plan) = (Array(whole.lines.joined(separator: "\n").utf8), plan)
+        configuration = Array(whole.lines.joined(separator: "\n").utf8)
+        self.plan = plan
     }
 
     /// Returns a warning if amtool has refused the configuration. It is not an error, because the machines may have a later Alertmanager.

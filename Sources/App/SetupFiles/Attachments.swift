@@ -22,7 +22,9 @@ struct Attachments {
     private(set) var credentials: [String] = []
 
     init(in directory: SetupDirectory, to destination: String, generated: [String], machines: [Machine]) {
-        (self.directory, self.destination, self.generated) = (directory, destination, generated)
+        self.directory = directory
+        self.destination = destination
+        self.generated = generated
         forbidden = Machine.reservedNames + machines.map(\.name)
     }
 

@@ -39,7 +39,8 @@ struct CertificateAuthorities {
     ///
     /// - Parameter now: seconds since 1970.
     init(for plan: SetupPlan, in directory: SetupDirectory, now: Int64) throws {
-        (self.directory, self.now) = (directory, now)
+        self.directory = directory
+        self.now = now
         recorded = try CAFingerprints(in: directory)
         try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
         guard plan.runsAlertmanager else { return }

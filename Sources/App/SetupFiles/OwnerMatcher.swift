@@ -18,7 +18,8 @@ struct OwnerMatcher: Equatable, Sendable {
         else {
             throw SetupError(#"\#(text.quoted) is not a matcher; allowed: one label with =, !=, =~ or !~ and a value, such as team="db""#)
         }
-        (name, comparison) = (String(match.1), String(match.2))
+        name = String(match.1)
+        comparison = String(match.2)
         quoted = match.3.map(String.init) ?? "\"" + (match.4 ?? "").replacing("\\", with: "\\\\") + "\""
     }
 

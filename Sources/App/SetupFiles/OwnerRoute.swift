@@ -24,7 +24,9 @@ struct OwnerRoute: Equatable, Sendable {
             throw SetupError("\(name.quoted) cannot name an owner; allowed: 1 to 63 of the characters A-Z a-z 0-9 . _ -")
         }
         guard !matchers.isEmpty else { throw SetupError("the owner \(name.quoted) has no matcher, and would get all pages about targets") }
-        (self.name, self.receivers, self.warnings) = (name, receivers, warnings)
+        self.name = name
+        self.receivers = receivers
+        self.warnings = warnings
         written = try matchers.map { text throws(SetupError) in try OwnerMatcher(text) }
         self.matchers = written.map { $0.exported(beside: fixedLabels) }
     }

@@ -42,11 +42,15 @@ struct Receiver: Equatable, Sendable {
         guard settings.hasPrefix("{"), settings.hasSuffix("}"), !settings.contains(where: \.isNewline) else {
             throw SetupError("\(flag) has no settings of a receiver; allowed: a mapping")
         }
-        (text, format, service) = (nil, nil, ServiceSettings(integration: integration, lines: [settings]))
+        text = nil
+        format = nil
+        service = ServiceSettings(integration: integration, lines: [settings])
     }
 
     init(existing name: String) {
-        (text, format, service) = (nil, nil, ServiceSettings(integration: "", lines: []))
+        text = nil
+        format = nil
+        service = ServiceSettings(integration: "", lines: [])
         existingName = name
     }
 

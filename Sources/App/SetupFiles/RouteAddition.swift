@@ -18,7 +18,8 @@ struct RouteAddition {
         guard routes.count == Self.unheard.count, let wait = all.first?["group_wait"]?.text else {
             throw SetupError("the bundled routes lack those of the heartbeats")
         }
-        (self.routes, targetWait) = (routes, wait)
+        self.routes = routes
+        targetWait = wait
         receivers = (whole["receivers"]?.items ?? []).filter { receiver in routes.contains { $0["receiver"] == receiver["name"] } }
         inhibitRules = (whole["inhibit_rules"]?.items ?? []).filter { $0["target_matchers"] == .texts(["alertname=QuorumLeaderAlive"]) }
     }

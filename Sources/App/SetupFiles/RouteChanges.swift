@@ -54,7 +54,8 @@ struct RouteChanges: Sendable {
     ///   edits.
     static func difference(ofRoute edited: YAMLValue, from original: YAMLValue, lost: inout [YAMLValue]) -> YAMLValue {
         var changes: YAMLValue = .map(edited.entries.filter { $0.key != "routes" && original[$0.key] != $0.value })
-        let (before, after): ([YAMLValue], [YAMLValue]) = (original["routes"]?.items ?? [], edited["routes"]?.items ?? [])
+        let before: [YAMLValue] = original["routes"]?.items ?? []
+        let after: [YAMLValue] = edited["routes"]?.items ?? []
         let kept: [[String]?] = after.map(identity).filter(before.map(identity).contains)
         if kept != before.map(identity) { lost.append(edited["routes"] ?? edited) }
         if original.entries.contains(where: { edited[$0.key] == nil }) { lost.append(edited) }

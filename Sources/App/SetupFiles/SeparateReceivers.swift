@@ -38,7 +38,8 @@ struct SeparateReceivers {
         self.nobody = nobody
         var taken: Set<String> = Set(all.compactMap { $0["name"]?.text })
         for receiver in all {
-            var (rest, servers): (YAMLValue, [(integration: String, items: [YAMLValue])]) = (receiver, Self.servers(of: receiver))
+            var rest: YAMLValue = receiver
+            var servers: [(integration: String, items: [YAMLValue])] = Self.servers(of: receiver)
             for one in servers { rest[one.integration + "_configs"] = nil }
             if !servers.isEmpty, !rest.entries.contains(where: { $0.key.hasSuffix("_configs") && !$0.value.isEmpty }) {
                 let first: (integration: String, items: [YAMLValue]) = servers.removeFirst()
@@ -47,10 +48,15 @@ struct SeparateReceivers {
             receivers.append(rest)
             let name: String = receiver["name"]?.text ?? ""
             for (integration, items) in servers {
-                var (own, number): (String, Int) = ("\(name)-\(integration)", 2)
-                while !taken.insert(own).inserted { (own, number) = ("\(name)-\(integration)-\(number)", number + 1) }
+                var own: String = "\(name)-\(integration)"
+                var number: Int = 2
+                while !taken.insert(own).inserted {
+                    own = "\(name)-\(integration)-\(number)"
+                    number += 1
+                }
                 var part: YAMLValue = .nothing
-                (part["name"], part[integration + "_configs"]) = (.text(own), .list(items))
+                part["name"] = .text(own)
+                part[integration + "_configs"] = .list(items)
                 receivers.append(part)
                 parts[name, default: []].append(own)
             }
@@ -71,7 +77,8 @@ struct SeparateReceivers {
     /// have siblings. So if the root's receiver was split, a catch-all child is appended and copied instead.
     private func top(_ route: YAMLValue) -> YAMLValue {
         let name: String = route["receiver"]?.text ?? ""
-        var (result, last): (YAMLValue, YAMLValue) = (route, .nothing)
+        var result: YAMLValue = route
+        var last: YAMLValue = .nothing
         last["receiver"] = .text(name)
         last.children = route.children.filter { $0["continue"] != nil }.map(discarding)
         result.children = (route.children + (parts[name] == nil ? [] : [last])).flatMap { withCopies($0, inheriting: name) }
@@ -80,9 +87,11 @@ struct SeparateReceivers {
 
     private func withCopies(_ route: YAMLValue, inheriting inherited: String) -> [YAMLValue] {
         let name: String = route["receiver"]?.text.flatMap { $0.isEmpty ? nil : $0 } ?? inherited
-        var (original, copy): (YAMLValue, YAMLValue) = (route, route)
+        var original: YAMLValue = route
+        var copy: YAMLValue = route
         original.children = route.children.flatMap { withCopies($0, inheriting: name) }
-        (copy["continue"], copy.children) = (.text("true"), route.children.map(discarding))
+        copy["continue"] = .text("true")
+        copy.children = route.children.map(discarding)
         return parts[name, default: []].map { part -> YAMLValue in
             copy["receiver"] = .text(part)
             return copy

@@ -18,7 +18,8 @@ extension SetupChange {
 
     /// The lines that `--check` prints: advice, the skipped files, and the machines that an update would change.
     public var checkNotes: [String] {
-        let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
+        let plan: SetupPlan = generator.plan
+        let directory: SetupDirectory = generator.directory
         var advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.certificateAuthorities.warnings
         advice += plan.doubts + nobodyIsNotified.map { "Warning: " + $0 }
         if !lostModes.isEmpty { advice.append("An update would restore the modes of private files.") }

@@ -26,7 +26,8 @@ extension SetupChange {
     /// Maps each file with secrets to the numbers of the lines that have them. An empty list means that the whole file must stay out of
     /// git.
     private var secretLines: [String: [Int]] {
-        let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
+        let plan: SetupPlan = generator.plan
+        let directory: SetupDirectory = generator.directory
         var whole: [String] = ["ca/*/*.key*", "prometheus/*.key", "*/etc/*/*.key", "*/etc/*/*/*.key", "*/etc/prometheus/alertmanager.yml"]
         whole += ["alertmanager/routes.yml", RouteAddition.path, "prometheus/" + SetupGenerator.passwordFile]
         whole += generator.attachedSecrets.keys.map { "*/etc/*/" + $0 }
@@ -45,7 +46,8 @@ extension SetupChange {
     }
 
     private var filesForCI: [String] {
-        let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
+        let plan: SetupPlan = generator.plan
+        let directory: SetupDirectory = generator.directory
         let named: [String] = plan.settings.values.flatMap { $0.texts("probe.config-file") + $0.texts("maintenance.file") }
         let checked: [String] = generator.attached.sorted().filter { name in named.contains { ("/" + $0).hasSuffix("/" + name) } }
         let jobs: [String] = GitIgnore.jobPaths.filter(directory.has).flatMap {

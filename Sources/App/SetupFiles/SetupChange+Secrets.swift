@@ -1,9 +1,9 @@
 extension SetupChange {
     /// Notes for the user about git, and about the files to back up. A fresh checkout needs those files to generate the same set-up again.
     var secretNotes: [String] {
-        let (plan, directory, certificateAuthorities): (SetupPlan, SetupDirectory, CertificateAuthorities) = (
-            generator.plan, generator.directory, generator.certificateAuthorities
-        )
+        let plan: SetupPlan = generator.plan
+        let directory: SetupDirectory = generator.directory
+        let certificateAuthorities: CertificateAuthorities = generator.certificateAuthorities
         let own: Set<String> = generator.attached.union(plan.secrets.contents.keys).union([SetupDescription.fileName])
         let committed: [String] = takenByGit(own.sorted())
         let sources: Set<String> = Set(own.subtracting(committed).map { String($0.prefix { $0 != "/" }) })

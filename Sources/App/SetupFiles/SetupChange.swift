@@ -117,7 +117,8 @@ public struct SetupChange {
         // Ignore the owner's write bit and the group's bits, because a file may be read-only or shared with a group on purpose.
         lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
-        (self.occasion, self.generator) = (occasion, generator)
+        self.occasion = occasion
+        self.generator = generator
     }
 
     /// Whether the machine's cluster address has changed since its config.yml was generated. Returns false if that file cannot be read,

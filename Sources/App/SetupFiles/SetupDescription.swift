@@ -29,7 +29,8 @@ public struct SetupDescription: Sendable {
         _ = try SetupPlan.parse(alertmanagers: alertmanagers, flag: "--alertmanager")
         let urls: [YAMLValue] = receivers.compactMap(\.text).enumerated().map { keep($0.element, as: "notify-\($0.offset + 1).url") }
         let heartbeatFile: YAMLValue? = heartbeat.map { keep($0, as: "heartbeat.url") }
-        (parts["notify"], parts["heartbeat"]) = (.list(urls), heartbeatFile)
+        parts["notify"] = .list(urls)
+        parts["heartbeat"] = heartbeatFile
         parts["existing-alertmanagers"] = .texts(alertmanagers)
         // Write these defaults into the new setup.yml. If they were in `generatedSettings`, an update would apply them to existing set-ups
         // too, and change their verdicts.

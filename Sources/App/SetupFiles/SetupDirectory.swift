@@ -15,7 +15,9 @@ public struct SetupDirectory: Sendable {
     private static let maximumDepth: Int = 8
 
     public init(path: String, isOnlyChecked: Bool = false, askGit: @escaping @Sendable ([String]) -> [String]? = { _ in nil }) {
-        (self.path, self.isOnlyChecked, self.askGit) = (path, isOnlyChecked, askGit)
+        self.path = path
+        self.isOnlyChecked = isOnlyChecked
+        self.askGit = askGit
     }
 
     /// The path of a file as messages show it.
@@ -39,7 +41,8 @@ public struct SetupDirectory: Sendable {
         var status: stat = stat()
         let names: [Substring] = file.split(separator: "/")
         for last in names.indices {
-            let (part, type): (String, mode_t) = (names[...last].joined(separator: "/"), last == names.count - 1 ? S_IFREG : S_IFDIR)
+            let part: String = names[...last].joined(separator: "/")
+            let type: mode_t = last == names.count - 1 ? S_IFREG : S_IFDIR
             guard unsafe lstat(path + "/" + part, &status) == 0, status.st_mode & S_IFMT == type else { return nil }
         }
         return status.st_mode & 0o777

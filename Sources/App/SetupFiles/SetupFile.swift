@@ -9,7 +9,11 @@ public struct SetupFile: Equatable, Sendable {
     /// The permission bits.
     public let mode: UInt32
 
-    init(_ path: String, bytes: [UInt8], mode: UInt32 = 0o600) { (self.path, self.bytes, self.mode) = (path, bytes, mode) }
+    init(_ path: String, bytes: [UInt8], mode: UInt32 = 0o600) {
+        self.path = path
+        self.bytes = bytes
+        self.mode = mode
+    }
 
     init(_ path: String, _ text: String, mode: UInt32 = 0o600) {
         self.init(path, bytes: Array(text.utf8) + (text.utf8.last == 0x0A ? [] : [0x0A]), mode: mode)

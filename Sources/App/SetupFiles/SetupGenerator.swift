@@ -20,7 +20,9 @@ struct SetupGenerator {
     ///
     /// - Parameter now: seconds since 1970.
     init(_ plan: SetupPlan, in directory: SetupDirectory, version: String, now: Int64) throws {
-        (self.plan, self.directory, self.version) = (plan, directory, version)
+        self.plan = plan
+        self.directory = directory
+        self.version = version
         certificateAuthorities = try CertificateAuthorities(for: plan, in: directory, now: now)
     }
 

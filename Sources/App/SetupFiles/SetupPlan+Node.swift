@@ -39,7 +39,8 @@ extension SetupPlan {
     /// A node's final settings.
     /// Labels and certificates in setup.yml are added to the generated ones, and any other value replaces the generated one.
     func allSettings(_ machine: Machine) -> NodeSettings {
-        let (generated, own): (NodeSettings, NodeSettings) = (generatedSettings(machine), settings[machine.name] ?? NodeSettings())
+        let generated: NodeSettings = generatedSettings(machine)
+        let own: NodeSettings = settings[machine.name] ?? NodeSettings()
         var all: NodeSettings = generated.overridden(by: own)
         for key in ["alert.label", "setup.certificate"] {
             let names: [Substring] = own.elements(key).map { $0.prefix { $0 != "=" } }

@@ -6,7 +6,8 @@ extension SetupPlan {
     }
 
     private func losses(on machine: Machine) -> [String] {
-        let (generated, all): (NodeSettings, NodeSettings) = (generatedSettings(machine), allSettings(machine))
+        let generated: NodeSettings = generatedSettings(machine)
+        let all: NodeSettings = allSettings(machine)
         let effects: [(key: String, effect: String)] = [
             ("alert.label", "Silences and inhibit rules need the same job and cluster on Prometheus's alerts"),
             ("alert.alertmanager", "No alert is posted there"),

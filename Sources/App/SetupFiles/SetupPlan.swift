@@ -32,7 +32,8 @@ struct SetupPlan: Sendable {
     init(_ document: YAMLValue, path: String, secrets: SecretFiles = SecretFiles()) throws(SetupError) {
         let reader: SetupReader = SetupReader(path: path, secrets: secrets)
         try reader.check(document, hasOnly: SetupPlan.keys)
-        (self.path, self.secrets) = (path, secrets)
+        self.path = path
+        self.secrets = secrets
         cluster = try reader.text(document["cluster"] ?? .text("default"), "cluster")
         try SetupPlan.check(cluster: cluster, flag: "\(path): cluster")
         machines = try reader.machines(document["machines"] ?? document)
@@ -50,7 +51,8 @@ struct SetupPlan: Sendable {
             document, defaults: ReceiverDefaults(global: global, hosts: machines.map(\.host)),
             fixedLabels: SetupPlan.alertLabels(cluster: cluster) + settings.values.flatMap { $0.elements("alert.label") })
         routes.lengthenTargetWait(bySeconds: settings.values.map(\.urlDelaySeconds).max() ?? 0)
-        (self.routes, doubts) = (routes, reader.doubts(about: document))
+        self.routes = routes
+        doubts = reader.doubts(about: document)
         var additions: YAMLValue = document["alertmanager"] ?? .nothing
         try reader.check(additions, hasOnly: RouteChanges.keys + ["flags"])
         guard additions.isEmpty || existingAlertmanagers.isEmpty else {

@@ -83,7 +83,8 @@ struct YAMLValue: Equatable, Sendable {
         guard !isEmpty, text == nil else { return [flow] }
         guard isMap else { return items.flatMap { $0.lines.enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element } } }
         return entries.flatMap { entry -> [String] in
-            let (key, value): (String, YAMLValue) = (YAMLValue.scalar(entry.key), entry.value)
+            let key: String = YAMLValue.scalar(entry.key)
+            let value: YAMLValue = entry.value
             let isFlat: Bool = value.isEmpty || value.text != nil || (value.items.allSatisfy { $0.text != nil } && value.flow.count < 100)
             return isFlat ? ["\(key): \(value.flow)"] : ["\(key):"] + value.lines.map { "  " + $0 }
         }

@@ -35,7 +35,8 @@ extension ModuleSet {
     }
 
     private func unavailable(for targets: [Target], local: Bool? = nil) -> [(count: Int, reason: String)] {
-        var (checked, counts): (TargetModules, [String: Int]) = (TargetModules(self), [:])
+        var checked: TargetModules = TargetModules(self)
+        var counts: [String: Int] = [:]
         // Labels with checks, such as `quorum_status`, can prevent probing only for a target that was imported from Prometheus. So they are
         // ignored here for other targets.
         for target in targets where !target.module.isEmpty || !target.source.isEmpty {

@@ -20,7 +20,9 @@ package struct TargetAudit {
     private static let toleratedExcess: Duration = .seconds(30)
 
     package init(targets: [Target], modules: ModuleSet, thresholds: ThresholdCheck) {
-        (self.targets, self.modules, self.thresholds) = (targets, modules, thresholds)
+        self.targets = targets
+        self.modules = modules
+        self.thresholds = thresholds
     }
 
     /// Returns the findings about target labels that are ignored, and advice about settings that are probably unintended.
@@ -72,9 +74,8 @@ package struct TargetAudit {
 
     /// The findings about the targets that could not be probed if the list were active.
     package var forecast: [Finding?] {
-        let (own, local): ([String], [String]) = (
-            modules.obstacles(for: targets, local: false), modules.obstacles(for: targets, local: true)
-        )
+        let own: [String] = modules.obstacles(for: targets, local: false)
+        let local: [String] = modules.obstacles(for: targets, local: true)
         return [
             Finding(.targetsUnknown, of: UnknownCause.module.rawValue, lines: own),
             Finding(.targetsUnknown, of: UnknownCause.other.rawValue, lines: local),

@@ -14,7 +14,8 @@ package struct ThresholdCheck: Sendable {
     private static let maximumLines: Int = 20
 
     package init(timing: TargetSetTiming = .standard, thresholds: WarningThresholds = WarningThresholds()) {
-        (self.timing, self.thresholds) = (timing, thresholds)
+        self.timing = timing
+        self.thresholds = thresholds
     }
 
     /// Returns at most `maximumLines` warnings. Targets with the same warning share one line, which names the first of them.

@@ -49,7 +49,8 @@ struct CheckConfig: ParsableCommand {
     }
 
     func run() throws {
-        let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
+        let isJSON: Bool = flags.contains("--json")
+        let isStrict: Bool = flags.contains("--strict")
         var notes: [String] = []
         var options: [String] = flags.filter { $0 != "--json" && $0 != "--strict" }
         if options.isEmpty, let arguments = ContainerNode.enter(notes: &notes) { options = arguments }

@@ -10,7 +10,8 @@ extension InstalledService {
         for (name, value) in environment { _ = unsafe setenv(name, value, 1) }
         let isFirstStart: Bool = stateDirectory.map { unsafe access($0, F_OK) != 0 } ?? false
         if unsafe chdir(workingDirectory ?? "/") != 0 { _ = unsafe chdir("/") }
-        let (system, created): (ConfigurationFiles, String?) = (.system, isFirstStart ? stateDirectory : nil)
+        let system: ConfigurationFiles = .system
+        let created: String? = isFirstStart ? stateDirectory : nil
         let files: ConfigurationFiles = ConfigurationFiles(
             read: system.read,
             folderProblem: { path in
@@ -22,9 +23,11 @@ extension InstalledService {
 
     private func become(_ name: String) throws(ConfigurationErrors) -> String? {
         guard let entry = unsafe getpwnam(name) else { return "the service's user \(name) does not exist" }
-        let (user, own): (uid_t, gid_t) = unsafe (entry.pointee.pw_uid, entry.pointee.pw_gid)
+        let user: uid_t = unsafe entry.pointee.pw_uid
+        let own: gid_t = unsafe entry.pointee.pw_gid
         guard geteuid() == 0 else { return geteuid() == user ? nil : "only root can check the files as the user \(name); use sudo" }
-        var (listed, count): ([gid_t], Int32) = ([gid_t](repeating: own, count: 256), 256)
+        var listed: [gid_t] = [gid_t](repeating: own, count: 256)
+        var count: Int32 = 256
         _ = unsafe getgrouplist(name, own, &listed, &count)
         let all: [gid_t] = listed.prefix(Int(count)) + groups.compactMap { unsafe getgrnam($0)?.pointee.gr_gid }
         guard unsafe setgroups(all.count, all) == 0, setgid(own) == 0, setuid(user) == 0 else {

@@ -15,7 +15,8 @@ struct ProgramRun {
     /// Runs the program and waits for it. Returns nil if no process can be started, if it times out or is killed by a signal, or if its
     /// output cannot be read. A program that is not installed gives the exit status 127 instead.
     init?(_ arguments: [String], input: [UInt8] = []) {
-        let (source, sink): (Int32, Int32) = (quorum_memory_file(), quorum_memory_file())
+        let source: Int32 = quorum_memory_file()
+        let sink: Int32 = quorum_memory_file()
         defer { for descriptor in [source, sink] where descriptor >= 0 { close(descriptor) } }
         guard source >= 0, sink >= 0, unsafe pwrite(source, input, input.count, 0) == input.count else { return nil }
         let words: [String] = ["/usr/bin/env"] + arguments
@@ -34,6 +35,7 @@ struct ProgramRun {
         var bytes: [UInt8] = [UInt8](repeating: 0, count: Self.maximumOutputBytes)
         let count: Int = unsafe pread(sink, &bytes, Self.maximumOutputBytes, 0)
         guard status & 0x7F == 0, count >= 0 else { return nil }
-        (exitStatus, output) = (status >> 8, String(decoding: bytes.prefix(count), as: UTF8.self))
+        exitStatus = status >> 8
+        output = String(decoding: bytes.prefix(count), as: UTF8.self)
     }
 }

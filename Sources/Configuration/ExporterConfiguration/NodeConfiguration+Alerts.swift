@@ -30,7 +30,8 @@ extension NodeConfiguration {
 
         static func read(_ reader: inout SettingsReader) -> Alerts? {
             let alertmanagers: [String] = reader.servers(of: OptionTable.alertmanager, without: ["/api/v2/alerts", "/api/v1/alerts"])
-            let (isOn, needed): (Bool, String) = (reader.isGiven(OptionTable.alertmanager), "only with --alert.alertmanager")
+            let isOn: Bool = reader.isGiven(OptionTable.alertmanager)
+            let needed: String = "only with --alert.alertmanager"
             let file: String? = reader.value(of: OptionTable.alertmanagerConfigFile).map { given in
                 if !isOn { reader.note(given.place, given.value, "has no effect", allowed: needed) }
                 return given.value

@@ -14,7 +14,8 @@ extension NodeConfiguration {
 
         static func read(_ reader: inout SettingsReader) -> Prometheus? {
             let servers: [String] = reader.servers(of: OptionTable.prometheus, without: ["/api/v1/targets", "/api/v1/query"])
-            let (jobs, file) = (reader.value(of: OptionTable.prometheusJob), reader.value(of: OptionTable.prometheusConfigFile))
+            let jobs = reader.value(of: OptionTable.prometheusJob)
+            let file = reader.value(of: OptionTable.prometheusConfigFile)
             let pools: [Located<String>] = reader.values(of: OptionTable.prometheusPool) ?? []
             for case let given? in [jobs, file, pools.first] where !reader.isGiven(OptionTable.prometheus) {
                 reader.note(given.place, given.value, "has no effect", allowed: "only with --watch.prometheus")

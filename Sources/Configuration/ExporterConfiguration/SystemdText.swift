@@ -2,7 +2,8 @@
 enum SystemdText {
     /// The assignments of a unit, in order. A backslash continues a line.
     static func settings(_ text: String) -> [(key: String, value: String)] {
-        var (found, line): ([(key: String, value: String)], String) = ([], "")
+        var found: [(key: String, value: String)] = []
+        var line: String = ""
         for part in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(trimmed) where !isComment(part) {
             line += part.hasSuffix("\\") ? part.dropLast() + " " : part[...]
             guard !part.hasSuffix("\\") else { continue }
@@ -14,7 +15,8 @@ enum SystemdText {
 
     /// The variables of an `EnvironmentFile`, in order. Quotes count only at the start of a value, and may span lines.
     static func variables(_ text: String) -> [(String, String)] {
-        var (found, rest): ([(String, String)], Substring) = ([], text[...])
+        var found: [(String, String)] = []
+        var rest: Substring = text[...]
         while !rest.isEmpty {
             rest = rest.drop(while: \.isWhitespace)
             let isSkipped: Bool = isComment(rest)
@@ -27,9 +29,11 @@ enum SystemdText {
 
     /// Splits at white space, and removes quotes and backslashes.
     static func words(_ text: String) -> [String] {
-        var (found, rest): ([String], Substring) = ([], text.drop(while: \.isWhitespace))
+        var found: [String] = []
+        var rest: Substring = text.drop(while: \.isWhitespace)
         while !rest.isEmpty {
-            var (word, quote): (String, Character?) = ("", nil)
+            var word: String = ""
+            var quote: Character? = nil
             while let next = rest.popFirst(), quote != nil || !next.isWhitespace {
                 if next == "\\" {
                     word.append(rest.popFirst() ?? next)

@@ -82,7 +82,8 @@ struct YAMLSource {
             errors.append(place(entry.place, option.key).remark("is given more than once; allowed: once"))
             return
         }
-        let (valuePlace, formerErrorCount) = (place(entry.value.place, option.key), errors.count)
+        let valuePlace = place(entry.value.place, option.key)
+        let formerErrorCount = errors.count
         var values: [Located<String>] = []
         switch entry.value.content {
         case .nothing, .text(""): break

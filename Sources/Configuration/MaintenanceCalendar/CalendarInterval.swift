@@ -50,10 +50,13 @@ struct CalendarInterval: Sendable {
 
     /// The parts of the interval within a UTC day, in seconds since 1970 and in no order.
     func spans(onDay day: Int64) -> [Range<Int64>] {
-        let (start, end): (Int64, Int64) = (day * 86_400, day * 86_400 + 86_400)
-        let (early, late): (Int64, Int64) = (zone.offset(at: start).seconds, zone.offset(at: end - 1).seconds)
+        let start: Int64 = day * 86_400
+        let end: Int64 = day * 86_400 + 86_400
+        let early: Int64 = zone.offset(at: start).seconds
+        let late: Int64 = zone.offset(at: end - 1).seconds
         guard early != late else { return spans(in: start..<end, offset: early) }
-        var (before, after): (Int64, Int64) = (start, end - 1)
+        var before: Int64 = start
+        var after: Int64 = end - 1
         while after - before > 1 {
             let middle: Int64 = (before + after) / 2
             if zone.offset(at: middle).seconds == early { before = middle } else { after = middle }
@@ -90,7 +93,8 @@ struct CalendarInterval: Sendable {
             }
             return time.milliseconds / 1_000
         }
-        let (start, end): (Int64, Int64) = (try seconds("start_time"), try seconds("end_time"))
+        let start: Int64 = try seconds("start_time")
+        let end: Int64 = try seconds("end_time")
         guard start < end else {
             let advice: String = end == 0 ? "for midnight, write 24:00" : "across midnight, write one range to 24:00, and \(morning)"
             throw section.error("end_time", "is not after start_time; \(advice)")

@@ -41,7 +41,8 @@ public struct MaintenanceWindow: Sendable {
 
     /// The next three occurrences, in the zone of the first interval.
     public func nextOccurrences(at wall: WallTime) -> [String] {
-        let (now, zone): (Int64, ZoneRules) = (wall.milliseconds / 1_000, intervals[0].zone)
+        let now: Int64 = wall.milliseconds / 1_000
+        let zone: ZoneRules = intervals[0].zone
         return occurrences(3, at: now).map {
             let start: String = $0.lowerBound <= (now / 86_400 - Self.daysBack) * 86_400 ? "now" : zone.text(of: $0.lowerBound)
             return

@@ -69,7 +69,8 @@ public struct WindowFile: Sendable {
         let lines: [Substring] = (try section.string("reason") ?? "").split(whereSeparator: \.isNewline)
         let reason: String = Redaction.text(lines.joined(separator: " ")).printable
         let labels: OptionSection = try section.section("labels")
-        let (maximumLabels, maximumLabelBytes): (Int, Int) = (MaintenanceSchedule.maximumLabels, MaintenanceSchedule.maximumLabelBytes)
+        let maximumLabels: Int = MaintenanceSchedule.maximumLabels
+        let maximumLabelBytes: Int = MaintenanceSchedule.maximumLabelBytes
         let wanted: [Target.Label] = try labels.keys.map { name throws(OptionError) in
             guard let value = try labels.string(name), !name.isEmpty, max(name.utf8.count, value.utf8.count) <= maximumLabelBytes else {
                 throw labels.error(name, "needs a name and a value of 1 to \(maximumLabelBytes) bytes")

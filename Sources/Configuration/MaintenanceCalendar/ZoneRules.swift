@@ -19,7 +19,10 @@ public struct ZoneRules: Sendable {
 
     public static let utc: ZoneRules = ZoneRules(changes: [(.min, Offset(seconds: 0, abbreviation: "UTC"))], yearly: nil)
 
-    private init(changes: [(time: Int64, offset: Offset)], yearly: YearlyRule?) { (self.changes, self.yearly) = (changes, yearly) }
+    private init(changes: [(time: Int64, offset: Offset)], yearly: YearlyRule?) {
+        self.changes = changes
+        self.yearly = yearly
+    }
 
     /// The path of the zone file for a name such as `Europe/Berlin`; nil if the name is malformed.
     static func path(of name: String, environment: [String: String]) -> String? {
@@ -57,7 +60,8 @@ public struct ZoneRules: Sendable {
         // Skip the file's first data block, which has 32-bit times. The second block has the same data with 64-bit times.
         guard let first = block(at: 0, width: 4), let second = block(at: first.end, width: 8), second.types > 0 else { return nil }
         let times: Int = first.end + 44
-        let (kinds, types): (Int, Int) = (times + 8 * second.times, times + 9 * second.times)
+        let kinds: Int = times + 8 * second.times
+        let types: Int = times + 9 * second.times
         let letters: ArraySlice<UInt8> = bytes[(types + 6 * second.types)...].prefix(second.letters)
         let offsets: [Offset] = (0..<second.types).map { type in
             let name: ArraySlice<UInt8> = letters.dropFirst(Int(bytes[types + 6 * type + 5])).prefix { $0 != 0 }
@@ -74,7 +78,8 @@ public struct ZoneRules: Sendable {
     }
 
     public func offset(at time: Int64) -> Offset {
-        var (low, high): (Int, Int) = (0, changes.count)
+        var low: Int = 0
+        var high: Int = changes.count
         while high - low > 1 {
             let middle: Int = (low + high) / 2
             if changes[middle].time <= time { low = middle } else { high = middle }

@@ -110,7 +110,8 @@ final class Connection {
 
     /// Sends an encoded frame in slices (see `PacedFrame`). The connection is not writable until the whole frame is sent.
     func writePaced(_ bytes: [UInt8], roundTrip: Duration) {
-        (paced, isWritable) = (PacedFrame(bytes, roundTrip: roundTrip, at: .now), false)
+        paced = PacedFrame(bytes, roundTrip: roundTrip, at: .now)
+        isWritable = false
         writeSlice()
     }
 

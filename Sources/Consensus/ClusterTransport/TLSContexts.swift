@@ -36,7 +36,9 @@ struct TLSContexts: Sendable {
         _ settings: TLSSettings, with contents: TLSContents, of files: TransportSecurity.TLSFiles
     ) throws(TransportConfigurationError) -> TLSContext {
         var settings = settings
-        (settings.chain, settings.key, settings.certificateAuthorities) = (contents.certificate, contents.key, contents.ca)
+        settings.chain = contents.certificate
+        settings.key = contents.key
+        settings.certificateAuthorities = contents.ca
         settings.minimumVersion = .tls12
         // Verify only the chain here. The certificate names a member, not a host, and that name is checked against the hello.
         settings.peerCertificates = .verified

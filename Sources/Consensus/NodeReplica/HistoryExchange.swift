@@ -43,7 +43,8 @@ struct HistoryExchange: Sendable {
     private static let maximumEntryBytes = 64 << 20
     /// Two timeouts, in heartbeat intervals. A request is repeated after `repeatAfter`. A stalled transfer is abandoned after
     /// `giveUpAfter`, which is also the pause between two transfers.
-    private static let (repeatAfter, giveUpAfter) = (5, 100)
+    private static let repeatAfter = 5
+    private static let giveUpAfter = 100
 
     init(heartbeatInterval: Duration) { self.heartbeatInterval = heartbeatInterval }
 
@@ -106,7 +107,10 @@ struct HistoryExchange: Sendable {
     }
 
     /// Drops the fetch and the marks, because a snapshot has replaced the view.
-    mutating func restored() { (fetch, marks) = (nil, []) }
+    mutating func restored() {
+        fetch = nil
+        marks = []
+    }
 
     private mutating func respond(
         _ request: HistoryMessage.Request, of peer: NodeID, _ view: ClusterHealthView, at index: LogIndex, now: MonotonicInstant
@@ -128,20 +132,30 @@ struct HistoryExchange: Sendable {
         defer { self.fetch = fetch }
         guard !fetch.isComplete, part.index >= fetch.index ?? fetch.viewIndex else { return }
         // Start over if the part belongs to another copy. The donor may have made a newer one for another node.
-        if part.index != fetch.index { (fetch.index, fetch.archive, fetch.askedAt) = (part.index, [], nil) }
+        if part.index != fetch.index {
+            fetch.index = part.index
+            fetch.archive = []
+            fetch.askedAt = nil
+        }
         guard part.offset == fetch.archive.count, part.offset + part.bytes.count <= WireLimits.snapshotBytes else { return }
         fetch.archive += part.bytes
-        (fetch.isComplete, fetch.askedAt, fetch.progressAt) = (part.isLast, nil, now)
+        fetch.isComplete = part.isLast
+        fetch.askedAt = nil
+        fetch.progressAt = now
     }
 
     private mutating func expire(at now: MonotonicInstant) {
         let limit = heartbeatInterval * HistoryExchange.giveUpAfter
-        if let offer, now >= offer.askedAt + limit { (self.offer, owed) = (nil, NodeMap()) }
+        if let offer, now >= offer.askedAt + limit {
+            self.offer = nil
+            owed = NodeMap()
+        }
         guard let fetch else { return }
         if (!fetch.isComplete && now >= fetch.progressAt + limit) || fetch.entryBytes > HistoryExchange.maximumEntryBytes { end(at: now) }
     }
 
     private mutating func end(at now: MonotonicInstant) {
-        (fetch, pausedUntil) = (nil, now + heartbeatInterval * HistoryExchange.giveUpAfter)
+        fetch = nil
+        pausedUntil = now + heartbeatInterval * HistoryExchange.giveUpAfter
     }
 }

@@ -28,7 +28,10 @@ struct LastView: Equatable, Sendable {
 
     /// Dates a round that this node has proposed, so its time is known exactly.
     init(_ clusterTime: ClusterTime, _ wallTime: WallTime, proposedAt: MonotonicInstant) {
-        (self.clusterTime, self.wallTime, at, roundsOwed) = (clusterTime, wallTime, proposedAt, 0)
+        self.clusterTime = clusterTime
+        self.wallTime = wallTime
+        at = proposedAt
+        roundsOwed = 0
     }
 
     /// Dates a round that another node has proposed.
@@ -38,7 +41,8 @@ struct LastView: Equatable, Sendable {
         self.clusterTime = clusterTime
         self.wallTime = wallTime
         guard let previous else {
-            (at, roundsOwed) = (arrival, LastView.roundsToSettle)
+            at = arrival
+            roundsOwed = LastView.roundsToSettle
             return
         }
         // Measure the interval between the two rounds in cluster time and in wall time, and use the longer result. Either can be too short:

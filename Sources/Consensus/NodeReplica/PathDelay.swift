@@ -14,7 +14,11 @@ public struct PathDelay: Equatable, Sendable {
     public var roundTrip: Duration? { current.map { min($0, former ?? $0) } }
 
     public mutating func measured(_ roundTrip: Duration) {
-        if count == PathDelay.window { (former, current, count) = (current, nil, 0) }
+        if count == PathDelay.window {
+            former = current
+            current = nil
+            count = 0
+        }
         current = min(current ?? roundTrip, roundTrip)
         count += 1
     }

@@ -17,7 +17,10 @@ extension Replica {
     }
 
     private mutating func told(_ tolerance: FailureTolerance?) {
-        if tolerance != toldTolerance { (toldTolerance, isStale) = (tolerance, true) }
+        if tolerance != toldTolerance {
+            toldTolerance = tolerance
+            isStale = true
+        }
     }
 
     /// The failure tolerance as the leader sees it, whether the leader is this node or another. Nil without a leader, and if the leader's

@@ -13,7 +13,9 @@ extension Replica {
             respondToRequestsOnStepDown(reason)
         case .membershipChanged(let membership): membershipChanged(membership)
         case .departed: mayDropPeers = true
-        case .leaderChanged: (mayDropPeers, toldTolerance) = (true, nil)
+        case .leaderChanged:
+            mayDropPeers = true
+            toldTolerance = nil
         case .removed: effects.append(.removed)
         case .storageStalled: stampAgain()
         case .forked(let theirs, let own):
@@ -111,7 +113,8 @@ extension Replica {
     /// Copies the election counters into the round. In this leader's first round, it also counts the election that this leader won, as a
     /// handover or as unplanned. The cluster's very first election is not counted as unplanned, however many terms it has taken.
     private func countElection(in round: inout HealthRound) {
-        (round.handovers, round.unplannedElections) = (view.handovers, view.unplannedElections)
+        round.handovers = view.handovers
+        round.unplannedElections = view.unplannedElections
         guard age.roundTerm != raft.currentTerm else { return }
         if raft.electionCause == .handover {
             round.handovers += 1

@@ -6,7 +6,8 @@ extension Replica {
     mutating func requestSnapshotIfDue() {
         let isDue: Bool = wantsSnapshot || raft.isSnapshotDue
         guard isDue, !isEncodingSnapshot, !applying.awaitsJob, let mark = raft.snapshotMark(at: appliedIndex) else { return }
-        (isEncodingSnapshot, wantsSnapshot) = (true, false)
+        isEncodingSnapshot = true
+        wantsSnapshot = false
         effects.append(
             .encodeSnapshot(
                 SnapshotRequest(position: mark.position, membership: mark.membership, membershipIndex: mark.membershipIndex, view: view)))

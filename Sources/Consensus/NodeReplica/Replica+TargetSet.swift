@@ -35,7 +35,8 @@ extension Replica {
         while var queued = targetSetQueue.first, let draft = draft(of: queued.command, at: time) {
             switch draft {
             case .change(let part, let encoded, let ending):
-                (targetSetQueue.hadTurn, queued.ending) = (true, ending)
+                targetSetQueue.hadTurn = true
+                queued.ending = ending
                 return PlannedTargetSet(part: part, encoded: encoded, queued: queued)
             case .unchanged(let ending):
                 if let member = ending?.member {

@@ -28,7 +28,9 @@ enum TargetSetDraft: Equatable, Sendable {
     }
 
     private static func draft(of request: Request) throws(TargetSetRefusal) -> TargetSetDraft {
-        let (targetSet, members, time): (TargetSet, Membership?, ClusterTime) = (request.view.targetSet, request.members, request.time)
+        let targetSet: TargetSet = request.view.targetSet
+        let members: Membership? = request.members
+        let time: ClusterTime = request.time
         var ending: MaintenanceEnding?
         if case .end(let subject, let onlyPlans) = request.command {
             ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: targetSet, members: members, at: time)

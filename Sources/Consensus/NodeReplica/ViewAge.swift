@@ -34,7 +34,10 @@ struct ViewAge: Sendable {
 
     // MARK: Events
 
-    mutating func startedLeading() { (roundInFlight, pace) = (nil, CommitPace()) }
+    mutating func startedLeading() {
+        roundInFlight = nil
+        pace = CommitPace()
+    }
 
     mutating func stoppedLeading() { roundInFlight = nil }
 

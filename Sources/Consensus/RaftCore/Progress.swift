@@ -106,7 +106,9 @@ struct Progress: Equatable, Sendable {
         match = max(match, index)
         next = max(next, match.next)
         switch mode {
-        case .probe: (next, mode) = (match.next, .replicate(inflight: []))
+        case .probe:
+            next = match.next
+            mode = .replicate(inflight: [])
         case .replicate(let inflight): mode = .replicate(inflight: inflight.filter { $0.last > match })
         case .snapshot(let transfer):
             if match >= transfer.snapshot.position.index { mode = .replicate(inflight: []) }
@@ -147,7 +149,9 @@ struct Progress: Equatable, Sendable {
     /// entries may be large, and the peer may still be writing them. It sends an empty append instead, to ask whether they arrived.
     mutating func doubt(sentBefore limit: MonotonicInstant) {
         switch mode {
-        case .probe(let sentAt?) where sentAt < limit: (mode, isInDoubt) = (.probe(sentAt: nil), true)
+        case .probe(let sentAt?) where sentAt < limit:
+            mode = .probe(sentAt: nil)
+            isInDoubt = true
         case .replicate(let inflight): isInDoubt = inflight.first.map { $0.sentAt < limit } ?? false
         case .snapshot: transfer?.expire(sentBefore: limit)
         case .probe: break
@@ -158,14 +162,19 @@ struct Progress: Equatable, Sendable {
     mutating func reconnected() {
         switch mode {
         case .probe: mode = .probe(sentAt: nil)
-        case .replicate(let inflight): if !inflight.isEmpty { (next, mode) = (match.next, .probe(sentAt: nil)) }
+        case .replicate(let inflight):
+            if !inflight.isEmpty {
+                next = match.next
+                mode = .probe(sentAt: nil)
+            }
         case .snapshot: transfer?.expire(sentBefore: .never)
         }
     }
 
     /// Switches to sending a snapshot. Replication later resumes with the entry after the snapshot.
     mutating func beginSnapshot(_ snapshot: Snapshot) {
-        (mode, isInDoubt) = (.snapshot(SnapshotTransfer(snapshot)), false)
+        mode = .snapshot(SnapshotTransfer(snapshot))
+        isInDoubt = false
         next = max(match, snapshot.position.index).next
     }
 

@@ -8,7 +8,10 @@ public struct QuorumReach: Equatable, Sendable {
     public let voters: [NodeID]
     public let faults: VoterFaults
 
-    public init(voters: [NodeID], faults: VoterFaults) { (self.voters, self.faults) = (voters, faults) }
+    public init(voters: [NodeID], faults: VoterFaults) {
+        self.voters = voters
+        self.faults = faults
+    }
 
     /// How many voters may fail without the loss of the quorum, whichever voters they are. The value is 0 if the quorum is already lost.
     public var tolerance: Int {
@@ -40,7 +43,10 @@ public struct VoterFaults: Equatable, Sendable {
     /// The pairs of voters that cannot reach each other, although both respond to the leader.
     public var brokenLinks: [VoterLink]
 
-    public init(lagging: [NodeID] = [], brokenLinks: [VoterLink] = []) { (self.lagging, self.brokenLinks) = (lagging, brokenLinks) }
+    public init(lagging: [NodeID] = [], brokenLinks: [VoterLink] = []) {
+        self.lagging = lagging
+        self.brokenLinks = brokenLinks
+    }
 }
 
 /// The link between two voters. It has no direction, because a vote needs messages to pass both ways.
@@ -48,5 +54,8 @@ public struct VoterLink: Equatable, Sendable {
     public let lower: NodeID
     public let higher: NodeID
 
-    public init(_ one: NodeID, _ other: NodeID) { (lower, higher) = (min(one, other), max(one, other)) }
+    public init(_ one: NodeID, _ other: NodeID) {
+        lower = min(one, other)
+        higher = max(one, other)
+    }
 }

@@ -83,7 +83,8 @@ struct ReplicatedLog: Equatable, Sendable {
     /// and `tailBytes` bytes.
     func compactionPoint(below index: LogIndex, tailEntries: Int, tailBytes: Int) -> LogIndex {
         var point = min(index, lastIndex)
-        var (count, bytes) = (0, 0)
+        var count = 0
+        var bytes = 0
         while point > baseIndex, count < tailEntries, let entry = entry(at: point), bytes + entry.size <= tailBytes {
             count += 1
             bytes += entry.size

@@ -9,7 +9,8 @@ public enum BackupFile {
     public static let maximumBytes = WireLimits.snapshotBytes + 4_096
 
     public static let signature = "quorum-exporter backup"
-    private static let (headLines, checksumBytes) = (6, 16)
+    private static let headLines = 6
+    private static let checksumBytes = 16
 
     public static func encode(_ state: SavedState) -> [UInt8] {
         let head = [

@@ -7,7 +7,10 @@ func wireNotices(_ notices: Notices) -> WireNotices {
     wire.lastID = notices.lastID
     wire.notices = notices.all.map { notice in
         var item: WireNotices.Notice = WireNotices.Notice()
-        (item.id, item.text, item.target, item.ended) = (notice.id, notice.text, notice.target, notice.isEnded)
+        item.id = notice.id
+        item.text = notice.text
+        item.target = notice.target
+        item.ended = notice.isEnded
         item.startWallMilliseconds = notice.start.milliseconds
         if let end = notice.end { item.endWallMilliseconds = end.milliseconds }
         return item

@@ -76,9 +76,12 @@ func wireOperatorReply(_ reply: OperatorReply) -> WireOperatorReply {
     wire.refusalCode = reply.code?.rawValue ?? 0
     switch reply.ended {
     case .released(let count, let wasPlanned, let next):
-        (wire.released.count, wire.released.wasPlanned) = (count, wasPlanned)
+        wire.released.count = count
+        wire.released.wasPlanned = wasPlanned
         if let next { wire.released.nextWallMilliseconds = next.milliseconds }
-    case .cancelled(let count, let first): (wire.cancelled.count, wire.cancelled.firstWallMilliseconds) = (count, first.milliseconds)
+    case .cancelled(let count, let first):
+        wire.cancelled.count = count
+        wire.cancelled.firstWallMilliseconds = first.milliseconds
     case .withdrawn(let start): wire.withdrawnStartWallMilliseconds = start.milliseconds
     case nil: break
     }

@@ -4,7 +4,8 @@ import ClusterHealth
 
 func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     var wire: WireOutageRound = WireOutageRound()
-    (wire.holdMilliseconds, wire.stoppedHoldMilliseconds) = (round.holds.usualMilliseconds, round.holds.stoppedMilliseconds)
+    wire.holdMilliseconds = round.holds.usualMilliseconds
+    wire.stoppedHoldMilliseconds = round.holds.stoppedMilliseconds
     wire.intervalMilliseconds = round.holds.intervalMilliseconds
     wire.restsOnProbes = round.restsOnProbes
     wire.appliesOwnHolds = round.appliesOwnHolds

@@ -39,8 +39,10 @@ func wireSubject(_ subject: MaintenancePlan.Subject) -> WireMaintenancePlan {
 
 func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
     var wire: WireMaintenancePlan = wireSubject(plan.subject)
-    (wire.startWallMilliseconds, wire.endWallMilliseconds) = (plan.start.milliseconds, plan.end.milliseconds)
-    (wire.reason, wire.recurring) = (plan.reason, plan.isRecurring)
+    wire.startWallMilliseconds = plan.start.milliseconds
+    wire.endWallMilliseconds = plan.end.milliseconds
+    wire.reason = plan.reason
+    wire.recurring = plan.isRecurring
     if let given = plan.given { wire.given = wireMaintenance(given) }
     wire.chosen = plan.chosen
     return wire

@@ -37,9 +37,10 @@ public struct TargetMeasurement: Equatable, Sendable {
 
         public init(_ address: String, host: String = "", ageMicroseconds: UInt64?, reason: String, certificateExpiry: WallTime?) {
             self.host = host
-            (self.address, self.ageMicroseconds, self.reason, self.certificateExpiry) = (
-                address, ageMicroseconds, reason, certificateExpiry
-            )
+            self.address = address
+            self.ageMicroseconds = ageMicroseconds
+            self.reason = reason
+            self.certificateExpiry = certificateExpiry
         }
     }
 
@@ -89,7 +90,8 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
         wire.phaseMicroseconds.append(phase.microseconds)
     }
     if let expiry = measurement.certificateExpiry { wire.certificateExpiryMilliseconds = expiry.milliseconds }
-    (wire.requestsPerDay, wire.bytesPerDay) = (measurement.requestsPerDay, measurement.bytesPerDay)
+    wire.requestsPerDay = measurement.requestsPerDay
+    wire.bytesPerDay = measurement.bytesPerDay
     wire.certificateNote = cut(measurement.certificateNote, WireLimits.textBytes)
     wire.recent = measurement.recent.codes
     if let failure = measurement.lastFailure {
@@ -100,7 +102,8 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
     wire.fallback = cut(measurement.fallback, WireLimits.textBytes)
     wire.addresses = measurement.addresses.prefix(TargetMeasurement.maximumAddresses).map { address in
         var one: WireMeasurementReply.Address = WireMeasurementReply.Address()
-        (one.address, one.reason) = (cut(address.address, WireLimits.textBytes), cut(address.reason, WireLimits.textBytes))
+        one.address = cut(address.address, WireLimits.textBytes)
+        one.reason = cut(address.reason, WireLimits.textBytes)
         one.host = cut(address.host, WireLimits.textBytes)
         if let age = address.ageMicroseconds { one.ageMicroseconds = age }
         if let expiry = address.certificateExpiry { one.certificateExpiryMilliseconds = expiry.milliseconds }
@@ -122,7 +125,8 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
         measurement.phases.append(TargetMeasurement.Phase(name: name, microseconds: microseconds))
     }
     if wire.hasCertificateExpiryMilliseconds { measurement.certificateExpiry = WallTime(milliseconds: wire.certificateExpiryMilliseconds) }
-    (measurement.requestsPerDay, measurement.bytesPerDay) = (wire.requestsPerDay, wire.bytesPerDay)
+    measurement.requestsPerDay = wire.requestsPerDay
+    measurement.bytesPerDay = wire.bytesPerDay
     measurement.certificateNote = try checkedText(wire.certificateNote, field + ".certificate_note", limit: WireLimits.textBytes)
     measurement.recent = RecentProbes(codes: wire.recent)
     if wire.hasLastFailure {

@@ -108,7 +108,8 @@ private func readTargetSetChange(_ wire: WireRosterChange, _ field: String) thro
 
 private func wireMark(_ list: TargetSetChange.ListMark) -> WireRosterChange.ListMark {
     var wire = WireRosterChange.ListMark()
-    (wire.digest, wire.sha256) = (list.digest.checksum, list.digest.sha256 ?? [])
+    wire.digest = list.digest.checksum
+    wire.sha256 = list.digest.sha256 ?? []
     wire.source = list.source
     wire.byHand = list.isByHand
     wire.wallTimeMilliseconds = list.wallTime.milliseconds
@@ -125,7 +126,8 @@ private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws
 func wireFile(_ node: NodeID, _ digest: ListDigest) -> WireRosterChange.FileMark {
     var wire = WireRosterChange.FileMark()
     wire.node = node.rawValue
-    (wire.digest, wire.sha256) = (digest.checksum, digest.sha256 ?? [])
+    wire.digest = digest.checksum
+    wire.sha256 = digest.sha256 ?? []
     return wire
 }
 
@@ -257,7 +259,8 @@ private func wireEvent(_ event: TargetSetEvent) -> WireRoster.Event {
     wire.reason = event.problem?.reason ?? ""
     wire.causes = event.causes.map { cause in
         var one: WireRoster.Cause = WireRoster.Cause()
-        (one.reason, one.count) = (cause.reason, cause.count)
+        one.reason = cause.reason
+        one.count = cause.count
         return one
     }
     wire.clusterTimeMilliseconds = event.clusterTime.milliseconds

@@ -53,7 +53,9 @@ func wireTable(_ targets: [Target]) -> WireTargetTable {
 
 func readTable(_ wire: WireTargetTable, _ field: String) throws(WireFormatError) -> [Target] {
     try checkColumns(wire, field)
-    let (nameField, addressField, labelField) = (field + ".names", field + ".addresses", field + ".label_names")
+    let nameField = field + ".names"
+    let addressField = field + ".addresses"
+    let labelField = field + ".label_names"
     var targets: [Target] = []
     targets.reserveCapacity(wire.names.count)
     var next = 0

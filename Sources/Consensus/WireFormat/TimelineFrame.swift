@@ -9,6 +9,8 @@ public struct TimelineFrame: Equatable, Sendable {
     public static let maximumBytes: Int = 16 << 10
 
     public init(sequence: UInt64, isReply: Bool, content: [UInt8]) {
-        (self.sequence, self.isReply, self.content) = (sequence, isReply, content)
+        self.sequence = sequence
+        self.isReply = isReply
+        self.content = content
     }
 }

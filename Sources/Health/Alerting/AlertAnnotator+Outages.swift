@@ -51,7 +51,8 @@ extension AlertAnnotator {
 
     /// The view's record of `alert` after the alert has ended. It is the latest `ClosedPage` with the same target name and outage start.
     func closedPage(of alert: Alert) -> ClosedPage? {
-        let (pages, name): ([ClosedPage], String) = (view.uptime?.targets.closedPages ?? [], alert.subject.member)
+        let pages: [ClosedPage] = view.uptime?.targets.closedPages ?? []
+        let name: String = alert.subject.member
         let own: ArraySlice<Int> = closedByName[closedByName.firstPosition { pages[$0].name < name }...].prefix { pages[$0].name == name }
         return own.last { pages[$0].details.since.alertLabel == alert.start }.map { pages[$0] }
     }

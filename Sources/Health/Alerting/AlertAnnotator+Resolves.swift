@@ -17,7 +17,10 @@ extension AlertAnnotator {
         var upSince: WallTime?
         var seconds: Int64?
 
-        init(_ outcome: Outcome, _ text: String) { (self.outcome, self.text) = (outcome, text) }
+        init(_ outcome: Outcome, _ text: String) {
+            self.outcome = outcome
+            self.text = text
+        }
 
         /// - Parameters:
         ///   - history: the latest outages, newest first. The alert's outage is the one that began at `start`, or else the earliest one
@@ -33,7 +36,8 @@ extension AlertAnnotator {
             let seconds: Int64? = own?.seconds ?? start.flatMap { history.isEmpty && $0 <= upSince ? $0.age(at: upSince) / 1_000 : nil }
             let unwatched: Int64 = own.map(view.secondsUnwatched(during:)) ?? 0
             self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.length(seconds: $0, unwatched: unwatched))" } ?? ""))
-            (self.upSince, self.seconds) = (own?.end ?? upSince, seconds)
+            self.upSince = own?.end ?? upSince
+            self.seconds = seconds
         }
     }
 
@@ -86,8 +90,10 @@ extension AlertAnnotator {
     private func ending(ofTarget alert: Alert) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
-        let (row, start): (TargetRow, WallTime?) = (view.targetSet.rows[position], alert.startWall)
-        let (present, history): (Outage.Details?, [Outage]) = (outages.details(at: position), view.outages(ofTargetAt: position))
+        let row: TargetRow = view.targetSet.rows[position]
+        let start: WallTime? = alert.startWall
+        let present: Outage.Details? = outages.details(at: position)
+        let history: [Outage] = view.outages(ofTargetAt: position)
         let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.targetSet.isBlind
         if present == nil, hasData ? row.isUp == true : history.first?.end != nil {
             var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall, in: view)
@@ -135,7 +141,9 @@ extension AlertAnnotator {
 
     private var endingOfMost: Ending? {
         func count(_ state: TargetState) -> Int { states.count { $0 == state } }
-        let (down, unknown, all): (Int, Int, Int) = (count(.down), count(.unknown), states.count - count(.maintenance))
+        let down: Int = count(.down)
+        let unknown: Int = count(.unknown)
+        let all: Int = states.count - count(.maintenance)
         if down > 0 { return Ending(.down, "\(down) of \(all) targets \(down == 1 ? "is" : "are") still down") }
         guard all > 0, unknown == 0 else { return nil }
         if all < states.count { return Ending(.maintenance, "All targets are up or in maintenance") }

@@ -35,12 +35,19 @@ struct AlertAnnotator: Sendable {
     mutating func observe(_ new: ClusterHealthView, _ overview: TargetSetOverview, _ open: OpenOutages, titles: [String]) {
         let targets: [Target] = new.targetSet.targets
         // Arrays that share their storage compare in constant time.
-        if targets != view.targetSet.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
+        if targets != view.targetSet.targets {
+            byName = targets.indices.sorted { targets[$0].name < targets[$1].name }
+            groups = nil
+        }
         if case let closed = new.uptime?.targets.closedPages ?? [], closed != view.uptime?.targets.closedPages {
             let names: [String] = closed.map(\.name)
             closedByName = closed.indices.sorted { names[$0] < names[$1] }
         }
-        (view, states, self.titles, outages, waiting) = (new, overview.states, titles, open, open.waiting(in: new.targetSet))
+        view = new
+        states = overview.states
+        self.titles = titles
+        outages = open
+        waiting = open.waiting(in: new.targetSet)
         renamed = open.targets.compactMap { item in
             item.details.page.flatMap { $0.subject.name == targets[item.position].name ? nil : ($0.subject.name, item.position) }
         }.sorted { $0.member < $1.member }
@@ -62,7 +69,8 @@ struct AlertAnnotator: Sendable {
         guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = firingPosition(of: alert),
             let index = outages.index(of: position)
         else { return alert }
-        let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.targetSet.targets[position])
+        let outage: Outage.Details = outages.targets[index].details
+        let target: Target = view.targetSet.targets[position]
         let own: OwnProbes? = probes(view.targetSet.rows[position].id, target)
         // If the outage has no `lastReason`, take the cause from the target's `TargetRow`. The target's address may have been edited, and
         // only the row says why the new address fails.

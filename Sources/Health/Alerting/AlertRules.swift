@@ -23,7 +23,11 @@ public struct AlertRules: Sendable {
         var source: (target: Target, title: String, since: WallTime, subject: Target)?
     }
 
-    public init(_ sender: AlertSender) { (self.sender, warnings, findings) = (sender, WarningRules(sender), FindingRules(sender)) }
+    public init(_ sender: AlertSender) {
+        self.sender = sender
+        warnings = WarningRules(sender)
+        findings = FindingRules(sender)
+    }
 
     /// The firing alerts, sorted as `Outbox` needs them.
     public var firing: [Alert] { entries.map(\.alert) }
@@ -45,7 +49,8 @@ public struct AlertRules: Sendable {
         probes: @escaping OwnProbes.Lookup = { _, _ in nil }
     ) {
         guard let time = view.clusterTime else { return entries = [] }
-        let (overview, former): (TargetSetOverview, [Alert]) = (TargetSetOverview(view.targetSet, at: time), firing)
+        let overview: TargetSetOverview = TargetSetOverview(view.targetSet, at: time)
+        let former: [Alert] = firing
         annotator.observe(view, overview, OpenOutages(view, holds: PageHolds(usual: sender.hold)), titles: titles)
         let due: DueList = DueList(
             view, overview, annotator.outages, titles: titles,

@@ -26,7 +26,8 @@ extension AlertSender {
 
     /// - Parameter alerts: the alerts of the individual targets, newest first.
     func mostServersDown(_ alerts: [Alert], _ mass: MassFailure) -> Alert {
-        let (down, all): (Int, Int) = (mass.down, mass.all)
+        let down: Int = mass.down
+        let all: Int = mass.all
         var counts: [(reason: String, count: Int)] = []
         for reason in alerts.compactMap({ $0.labels.value(of: "reason") }) {
             if let known = counts.firstIndex(where: { $0.reason == reason }) {

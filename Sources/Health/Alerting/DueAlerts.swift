@@ -36,7 +36,8 @@ public struct DueAlerts: Sendable {
     init(_ alerts: [Alert], sender: AlertSender) {
         let sorted: [Alert] = LeaderAlerts.distinct(alerts)
         let starts: [Int] = sorted.indices.filter { $0 == 0 || sorted[$0 - 1].subject.name != sorted[$0].subject.name }
-        (self.sender, all) = (sender, sorted)
+        self.sender = sender
+        all = sorted
         groups = zip(starts, starts.dropFirst() + [sorted.count]).map { sorted[$0..<$1] }
     }
 

@@ -7,7 +7,10 @@ struct FindingRules: Sendable {
     private let sender: AlertSender
     private var tracker: FindingTracker
 
-    init(_ sender: AlertSender) { (self.sender, tracker) = (sender, FindingTracker(hold: sender.hold)) }
+    init(_ sender: AlertSender) {
+        self.sender = sender
+        tracker = FindingTracker(hold: sender.hold)
+    }
 
     /// - Parameter former: the alerts that were firing before this evaluation.
     mutating func evaluate(_ view: ClusterHealthView, at time: ClusterTime, former: [Alert]) -> [Alert] {

@@ -110,7 +110,8 @@ struct WarningRules: Sendable {
         let target: Target = warning.target
         var condition: Condition = condition(warning.row.alert, target.name, at: moment)
         guard warning.row.standsInForPage || isDue(condition, after: targetWait, at: moment) else { return (condition, nil) }
-        let (held, minute): (Alert?, UInt64) = (moment.held(condition.subject), moment.time.milliseconds / 60_000)
+        let held: Alert? = moment.held(condition.subject)
+        let minute: UInt64 = moment.time.milliseconds / 60_000
         if let held, let source = condition.source, source == (target, warning.title, warning.parent, minute) { return (condition, held) }
         condition.source = (target, warning.title, warning.parent, minute)
         // The view records only when a target's newest warning was raised. If this node saw this warning earlier, use that earlier time.

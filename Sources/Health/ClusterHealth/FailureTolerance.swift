@@ -10,7 +10,9 @@ public struct FailureTolerance: Equatable, Sendable {
     public var faults: VoterFaults?
 
     public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil, faults: VoterFaults? = nil) {
-        (self.ofQuorum, self.ofTargets, self.faults) = (ofQuorum, ofTargets, faults)
+        self.ofQuorum = ofQuorum
+        self.ofTargets = ofTargets
+        self.faults = faults
     }
 }
 
@@ -31,7 +33,9 @@ public struct TargetTolerance: Equatable, Sendable {
     public static let maximumExamples: Int = 3
 
     public init(probers: Int, dependent: Int = 0, indispensable: [NodeID] = [], examples: [TargetID] = [], lacking: [NodeID] = []) {
-        (self.probers, self.dependent, self.indispensable) = (probers, dependent, indispensable)
+        self.probers = probers
+        self.dependent = dependent
+        self.indispensable = indispensable
         self.examples = examples
         self.lacking = lacking
     }

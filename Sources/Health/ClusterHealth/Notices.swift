@@ -15,7 +15,12 @@ public struct Notice: Equatable, Sendable {
     public static let maximumTextBytes: Int = 1_000
 
     public init(id: UInt32, text: String, target: String, start: WallTime, end: WallTime?, isEnded: Bool = false) {
-        (self.id, self.text, self.target, self.start, self.end, self.isEnded) = (id, text, target, start, end, isEnded)
+        self.id = id
+        self.text = text
+        self.target = target
+        self.start = start
+        self.end = end
+        self.isEnded = isEnded
     }
 
     public func isActive(at wall: WallTime) -> Bool { !isEnded && end.map { wall < $0 } ?? true }
@@ -46,7 +51,10 @@ public struct Notices: Equatable, Sendable {
     /// How many notices are stored. At this limit, a new notice replaces the oldest one that has ended.
     public static let maximumKept: Int = 50
 
-    public init(all: [Notice] = [], lastID: UInt32 = 0) { (self.all, self.lastID) = (all, lastID) }
+    public init(all: [Notice] = [], lastID: UInt32 = 0) {
+        self.all = all
+        self.lastID = lastID
+    }
 
     /// The notices that are active, or that ended within the 90 days of the uptime history.
     public func kept(at wall: WallTime) -> [Notice] {
@@ -71,7 +79,8 @@ public struct Notices: Equatable, Sendable {
             let meant: [Int] = (deletes && id != nil ? Array(all.indices) : active).filter { id == nil || all[$0].id == id }
             guard let position = meant.first else { throw .notice(.notActive(id: id)) }
             guard meant.count == 1 else { throw .notice(.ambiguous(meant.map { all[$0].id })) }
-            (next.all[position].end, next.all[position].isEnded) = (max(wall, all[position].start), true)
+            next.all[position].end = max(wall, all[position].start)
+            next.all[position].isEnded = true
             if deletes { next.all.remove(at: position) }
         }
         return next

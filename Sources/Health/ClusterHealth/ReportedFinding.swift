@@ -15,7 +15,11 @@ public struct ReportedFinding: Equatable, Sendable {
     public static let staleAddress: String = "address_stale"
 
     public init(kind: String, subject: String, count: UInt32, position: String, names: [String]) {
-        (self.kind, self.subject, self.count, self.position, self.names) = (kind, subject, count, position, names)
+        self.kind = kind
+        self.subject = subject
+        self.count = count
+        self.position = position
+        self.names = names
     }
 
     /// An estimate of the finding's encoded size in bytes.

@@ -50,7 +50,8 @@ package struct AlertEvents: Sendable {
             routing = inspection.routing ?? routing
         }
         if abs(now - prunedAt) > Self.memoryMilliseconds {
-            (known, prunedAt) = (known.filter { now - $0.value.postedAt < Self.memoryMilliseconds }, now)
+            known = known.filter { now - $0.value.postedAt < Self.memoryMilliseconds }
+            prunedAt = now
             states = states.filter { [known] in known[$0.key] != nil }
             waits.keep(only: Set(known.values.flatMap(\.groups).map(\.key)))
         }
@@ -67,7 +68,8 @@ package struct AlertEvents: Sendable {
         known[identity]?.postedAt = now
         guard known[identity]?.isFiring != isFiring else { return [] }
         let groups: [Routing.Group] = (isFiring ? routing?.groups(of: alert) : known[identity]?.groups) ?? []
-        (known[identity], states[identity]) = (Posted(isFiring: isFiring, postedAt: now, groups: groups), nil)
+        known[identity] = Posted(isFiring: isFiring, postedAt: now, groups: groups)
+        states[identity] = nil
         guard isFiring else {
             let fate: String = waits.leave(groups, with: alert, at: now) ? "ended too soon to notify anybody, and was " : ""
             return told(identity, listed: nil) + [Self.event(alert, fate + RecordedEvent.alertResolved, .resolved, at: now)]
@@ -78,7 +80,8 @@ package struct AlertEvents: Sendable {
     }
 
     private mutating func read(_ listed: ListedAlert, from alertmanager: Int, at now: Int64) -> [RecordedEvent] {
-        let (identity, state): (Int, State) = (Self.identity(listed.alert), State(listed))
+        let identity: Int = Self.identity(listed.alert)
+        let state: State = State(listed)
         let former: (state: State, alertmanager: Int) = states[identity] ?? (.active, alertmanager)
         guard known[identity]?.isFiring == true, former.alertmanager == alertmanager else { return [] }
         states[identity] = (state, alertmanager)
@@ -98,7 +101,8 @@ package struct AlertEvents: Sendable {
     }
 
     private static func event(_ alert: Alert, _ words: String, _ state: State?, at time: Int64) -> RecordedEvent {
-        let (name, member): (String, String) = (alert.labels["alertname"], alert.labels["member"])
+        let name: String = alert.labels["alertname"]
+        let member: String = alert.labels["member"]
         let id: String = String(UInt32(truncatingIfNeeded: identity(alert) >> 32), radix: 16)
         return RecordedEvent(
             .alert, of: member.isEmpty ? [] : [member], "alert \(name) \(words)",

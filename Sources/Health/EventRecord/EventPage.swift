@@ -41,7 +41,8 @@ public struct EventPage: Codable, Equatable, Sendable {
     public init(packed: [UInt8]) throws {
         self = try JSONDecoder().decode(EventPage.self, from: Data(try gunzip(packed, maximumCount: Self.maximumUnpackedBytes)))
         events = events.prefix(Self.maximumEvents).filter(\.isPlausible)
-        (begins, thinned) = (begins?.plausible, thinned?.plausible)
+        begins = begins?.plausible
+        thinned = thinned?.plausible
     }
 
     /// The page as gzipped JSON. Older events are dropped until it fits into `maximumPackedBytes`.
@@ -72,7 +73,8 @@ public struct EventPage: Codable, Equatable, Sendable {
         guard events.count > count else { return }
         let edge: Int64 = events[count].at
         let later: [RecordedEvent] = Array(events.prefix { $0.at > edge })
-        (events, older) = later.isEmpty ? (Array(events.prefix(count)), edge) : (later, edge + 1)
+        events = later.isEmpty ? Array(events.prefix(count)) : later
+        older = later.isEmpty ? edge : edge + 1
     }
 }
 

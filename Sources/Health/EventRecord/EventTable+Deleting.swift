@@ -45,7 +45,8 @@ extension EventTable {
         func forEachRow(_ body: (Doomed, Eviction.Row) -> Void) throws {
             try database.forEachRow(sql) { values in
                 let row: Doomed = try Self.doomed(values)
-                let (isProbe, isRecent): (Bool, Bool) = (values[4].integer == 1, row.at > now - Eviction.recentMilliseconds)
+                let isProbe: Bool = values[4].integer == 1
+                let isRecent: Bool = row.at > now - Eviction.recentMilliseconds
                 body(
                     row,
                     Eviction.Row(
@@ -53,7 +54,8 @@ extension EventTable {
                         isRecent: isRecent))
             }
         }
-        var (eviction, rows): (Eviction, [Doomed]) = (Eviction(), [])
+        var eviction: Eviction = Eviction()
+        var rows: [Doomed] = []
         try forEachRow { eviction.count($1) }
         eviction.decide(excess: excess)
         try forEachRow { if eviction.takes($1) { rows.append($0) } }
@@ -66,7 +68,8 @@ extension EventTable {
     /// - Returns: whether any of these rows existed.
     private func deleteSome(_ rows: inout ArraySlice<Doomed>, raising mark: Mark, to time: Int64?) throws -> Bool {
         try write {
-            var (freed, latest): (Int64, Int64) = (0, try value(of: mark) ?? 0)
+            var freed: Int64 = 0
+            var latest: Int64 = try value(of: mark) ?? 0
             for _ in 0..<Self.rowsPerDeletion where freed < Self.bytesPerDeletion {
                 guard let row = rows.popFirst() else { break }
                 try database.run("DELETE FROM events WHERE rowid = ? AND at = ?", [.integer(row.id), .integer(row.at)])

@@ -130,9 +130,11 @@ final class EventTable {
     /// - Parameter lineage: the names whose events are wanted, or nil for all events.
     func page(_ query: EventQuery, of lineage: Lineage?) throws -> EventPage {
         struct Enough: Error {}
-        let (decoder, deadline): (JSONDecoder, ContinuousClock.Instant) = (JSONDecoder(), .now + Self.searchTime)
+        let decoder: JSONDecoder = JSONDecoder()
+        let deadline: ContinuousClock.Instant = .now + Self.searchTime
         let (sql, arguments): (String, [SQLiteValue]) = Self.selection(query, of: lineage)
-        var (page, previous): (EventPage, Int64?) = (EventPage(), nil)
+        var page: EventPage = EventPage()
+        var previous: Int64? = nil
         do {
             try database.forEachRow(sql, arguments) { row in
                 guard let at = row[1].integer, let owner = row[2].text else { throw Damage() }
@@ -152,7 +154,8 @@ final class EventTable {
     private static let gapOwner: String = EventRow.sharedPrefix + RecordedEvent.Kind.gap.rawValue
 
     private static func selection(_ query: EventQuery, of lineage: Lineage?) -> (sql: String, arguments: [SQLiteValue]) {
-        let (order, period): (String, [SQLiteValue]) = ("ORDER BY 2 DESC, 1 DESC", [.integer(query.since), .integer(query.until)])
+        let order: String = "ORDER BY 2 DESC, 1 DESC"
+        let period: [SQLiteValue] = [.integer(query.since), .integer(query.until)]
         func rows(by index: String) -> String { "SELECT rowid, at, owner FROM events INDEXED BY \(index) WHERE at >= ?1 AND at < ?2" }
         guard let names = lineage?.ends.keys, (1...fewNames).contains(names.count) else {
             return ("\(rows(by: "events_by_time")) \(order)", period)
@@ -191,7 +194,8 @@ final class EventTable {
         if let lineage {
             matches.removeAll { !lineage.includes(event, of: $0.name) }
             if matches.isEmpty { return nil }
-            (event.subjects, event.count) = (Array(matches.map(\.name).sorted().prefix(RecordedEvent.maximumNames)), matches.count)
+            event.subjects = Array(matches.map(\.name).sorted().prefix(RecordedEvent.maximumNames))
+            event.count = matches.count
         }
         if matches.count == 1 { event.detail += matches[0].detail }
         return event

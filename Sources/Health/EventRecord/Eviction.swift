@@ -41,11 +41,11 @@ struct Eviction {
         let tier: Tier
 
         init(owner: String, bytes: Int64, isProbe: Bool, isCommand: Bool, isRecent: Bool) {
-            (self.owner, self.bytes) = (owner, bytes)
+            self.owner = owner
+            self.bytes = bytes
             let isShared: Bool = owner.hasPrefix(EventRow.sharedPrefix)
-            let (probes, recent): (Tier, Tier) = (
-                isShared ? .crowdProbes : .loneProbes, isShared || isCommand ? .landmarks : .recentDecisions
-            )
+            let probes: Tier = isShared ? .crowdProbes : .loneProbes
+            let recent: Tier = isShared || isCommand ? .landmarks : .recentDecisions
             tier = isProbe ? probes : isRecent ? recent : .oldDecisions
         }
     }
@@ -54,7 +54,10 @@ struct Eviction {
         var rows: Int64 = 0
         var bytes: Int64 = 0
 
-        mutating func add(_ row: Row) { (rows, bytes) = (rows + 1, bytes + row.bytes) }
+        mutating func add(_ row: Row) {
+            rows += 1
+            bytes += row.bytes
+        }
     }
 
     /// How long a row counts as recent. With three days, Friday night is still recent on Monday.

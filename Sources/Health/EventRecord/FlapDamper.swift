@@ -22,7 +22,8 @@ public struct FlapDamper: Sendable {
 
         mutating func add(_ event: RecordedEvent) {
             if summaries.count < FlapDamper.maximumSummaries, !summaries.contains(latest.summary) { summaries.append(latest.summary) }
-            (latest, omitted) = (event, omitted + 1)
+            latest = event
+            omitted += 1
         }
 
         var events: [RecordedEvent] {

@@ -28,7 +28,8 @@ struct GroupWaits: Sendable {
             var state: State = groups[group.key] ?? State(start: start, changedAt: now)
             let hasVanished: Bool = state.firing == 0 && .milliseconds(now - state.changedAt) > max(group.wait, group.interval)
             if hasVanished { state = State(start: start, changedAt: now) }
-            (state.start, state.changedAt) = (min(state.start, start), now)
+            state.start = min(state.start, start)
+            state.changedAt = now
             state.joined += 1
             state.firing += 1
             groups[group.key] = state

@@ -13,7 +13,8 @@ struct Lineage {
 
     /// - Parameter renames: given a target's name, returns the former names of that target, each with the time of the rename.
     init(_ names: Set<String>, listed: [Target], renames: (String) throws -> [(former: String, at: Int64)]) rethrows {
-        var (ends, open): ([String: Int64], Set<String>) = (Dictionary(uniqueKeysWithValues: names.map { ($0, .max) }), names)
+        var ends: [String: Int64] = Dictionary(uniqueKeysWithValues: names.map { ($0, .max) })
+        var open: Set<String> = names
         for _ in 0..<Self.maximumRenames {
             for name in exchange(&open, with: []) {
                 for (former, time) in try renames(name) where time <= ends[name, default: .max] && time > ends[former, default: .min] {

@@ -5,7 +5,10 @@ public struct RateLimit: Sendable {
     /// The time at which the full burst is available again.
     private var restedAt: Int64 = .min
 
-    public init(burst: Int, thenEveryMilliseconds spacing: Int64) { (self.burst, self.spacing) = (Int64(burst), spacing) }
+    public init(burst: Int, thenEveryMilliseconds spacing: Int64) {
+        self.burst = Int64(burst)
+        self.spacing = spacing
+    }
 
     func isRested(at now: Int64) -> Bool { restedAt <= now }
 

@@ -44,8 +44,11 @@ public struct RecordFile {
 
     /// - Parameter isExpected: whether the file should already exist. If it is missing then, a `gap` event records the loss.
     public init(directory: String, retentionMilliseconds: Int64, maximumBytes: Int64, node: String = "", isExpected: Bool = false) {
-        (self.node, self.isExpected) = (node, isExpected)
-        (self.directory, self.retentionMilliseconds, self.maximumBytes) = (directory, retentionMilliseconds, maximumBytes)
+        self.node = node
+        self.isExpected = isExpected
+        self.directory = directory
+        self.retentionMilliseconds = retentionMilliseconds
+        self.maximumBytes = maximumBytes
     }
 
     public var path: String { directory + (directory.hasSuffix("/") ? "" : "/") + "events.sqlite" }
@@ -108,7 +111,9 @@ public struct RecordFile {
         let descriptor: Int32 = unsafe Glibc.open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 { Glibc.close(descriptor) }
         let opened: EventTable = try EventTable(path: path)
-        (table, openedInode, damaged) = (opened, status?.st_ino, nil)
+        table = opened
+        openedInode = status?.st_ino
+        damaged = nil
         toldThrough = try opened.value(of: .told).map { LogIndex(UInt64($0)) }
         if opened.hasLostWrites { losses = [RecordedEvent(.gap, "node \(node) may have lost its last events before a crash", at: now)] }
         if opened.isNew, isExpected { losses = [RecordedEvent(.gap, "node \(node) has no record of the time before this", at: now)] }
@@ -137,7 +142,8 @@ public struct RecordFile {
         table = nil
         let isDamage: Bool = error is EventTable.Damage || (error as? SQLiteError)?.cause == .content
         // Leave out SQLite's message about a damaged file, because it can quote the file's content.
-        (damaged, problem) = isDamage ? (version, "\(path) is damaged") : (nil, "\(path): \(error)")
+        damaged = isDamage ? version : nil
+        problem = isDamage ? "\(path) is damaged" : "\(path): \(error)"
     }
 
     private var status: stat? {

@@ -81,8 +81,12 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     public init(
         _ kind: Kind, of subjects: [String] = [], _ summary: String, detail: String = "", fields: [String: String?] = [:], at: Int64
     ) {
-        (self.at, self.kind, self.subjects, count) = (at, kind, subjects.map(Self.key), subjects.count)
-        (self.summary, self.detail) = (Self.cleaned(summary), Self.cleaned(detail))
+        self.at = at
+        self.kind = kind
+        self.subjects = subjects.map(Self.key)
+        count = subjects.count
+        self.summary = Self.cleaned(summary)
+        self.detail = Self.cleaned(detail)
         self.fields = fields.compactMapValues { $0.map(Self.cleaned) }
     }
 
@@ -92,7 +96,8 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     ///   - isOfOneSubject: whether the reader knows the subject, so that only a predicate needs the name.
     ///   - title: returns the display title for a name.
     public func text(isOfOneSubject: Bool, title: (String) -> String) -> String {
-        let (phrase, more): (String, Int) = (summary + detail, count - subjects.count)
+        let phrase: String = summary + detail
+        let more: Int = count - subjects.count
         let who: String = Words.list(subjects.map(title) + (more > 0 ? ["\(Words.number(more)) more"] : []))
         if kind.isPredicate { return "\(who) \(count == 1 ? "is" : "are") \(phrase)" }
         // A finding's text already names its member.
@@ -118,7 +123,9 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         all.subjects = Array(subjects.sorted().prefix(Self.maximumNames))
         for other in others {
             all.subjects = Array((all.subjects + other.subjects).sorted().prefix(Self.maximumNames))
-            (all.at, all.count, all.response) = (min(all.at, other.at), all.count + other.count, nil)
+            all.at = min(all.at, other.at)
+            all.count += other.count
+            all.response = nil
             if all.detail != other.detail { all.detail = "" }
             if all.fields != other.fields { all.fields = all.fields.filter { other.fields[$0.key] == $0.value } }
         }

@@ -35,8 +35,11 @@ public struct Timeline {
                 at: Timestamp(milliseconds: event.at), kind: event.kind.rawValue,
                 text: event.text(isOfOneSubject: isOfOneSubject, title: title),
                 fields: LabelsDocument(event.fields.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }))
-            (item.names, item.count, item.response) = (event.subjects, event.count, event.response)
-            (item.nodes, item.isObservation) = (line.nodes.sorted(), event.kind.isObservation)
+            item.names = event.subjects
+            item.count = event.count
+            item.response = event.response
+            item.nodes = line.nodes.sorted()
+            item.isObservation = event.kind.isObservation
             return item
         }
         let missing: [TimelineDocument.Missing] = pages.compactMap { node, page in
@@ -58,7 +61,8 @@ public struct Timeline {
         var lines: [Line] = []
         // Both dictionaries hold indices into `lines`. `byContent` finds the latest line with a given content. `observed` finds the line of
         // a node's latest observation of a subject.
-        var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
+        var byContent: [[String]: Int] = [:]
+        var observed: [[String]: Int] = [:]
         for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
             // Ignore the detail of an "up" event, because old records word it differently.
             let detail: String = event.kind == .up ? "" : event.detail
@@ -96,7 +100,8 @@ public struct Timeline {
 
     /// - Parameter events: the events of one node, oldest first.
     private static func folded(_ events: [RecordedEvent]) -> [RecordedEvent] {
-        var (groups, open): ([[Int]], [String: Int]) = ([], [:])
+        var groups: [[Int]] = []
+        var open: [String: Int] = [:]
         for (position, event) in events.enumerated() {
             let group: Int? = open[event.crowdLikeness].flatMap { group in
                 let isNear: Bool = event.at - events[groups[group][0]].at <= crowdMilliseconds

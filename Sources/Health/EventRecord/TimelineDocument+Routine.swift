@@ -14,13 +14,13 @@ extension TimelineDocument {
     private var repeatedPosts: [Int] {
         // `told` has the alert events so far that are not repeats, by alert name and subject. `totals` counts the targets of those events,
         // by alert name and by whether the alert was resolved.
-        var (told, totals): ([[String]: [Event]], [String: Int]) = ([:], [:])
+        var told: [[String]: [Event]] = [:]
+        var totals: [String: Int] = [:]
         var repeated: [Int] = []
         for (position, event) in events.enumerated() where event.has(.alert) {
             let alert: String = event["alert"] ?? ""
-            let (keys, sum): ([[String]], String) = (
-                event.names.isEmpty ? [[alert]] : event.names.map { [alert, $0] }, "\(alert) \(event.isResolve)"
-            )
+            let keys: [[String]] = event.names.isEmpty ? [[alert]] : event.names.map { [alert, $0] }
+            let sum: String = "\(alert) \(event.isResolve)"
             let isKnown: Bool = keys.allSatisfy { key in
                 guard let former = told[key]?.last(where: { $0.agrees(with: event, in: "alert_id") }) else { return false }
                 return former.isResolve == event.isResolve && (event["state"] == nil || event["state"] == former["state"] ?? "active")

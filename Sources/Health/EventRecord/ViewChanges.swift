@@ -17,7 +17,10 @@ struct ViewChanges {
 
     /// - Complexity: O(targets) if the target set or a history has changed, and otherwise O(targets in maintenance).
     init(from old: ClusterHealthView, to new: ClusterHealthView, movedWhileDown: Set<TargetID>) {
-        (self.old, self.new, self.movedWhileDown, time) = (old, new, movedWhileDown, new.wallTime?.milliseconds ?? 0)
+        self.old = old
+        self.new = new
+        self.movedWhileDown = movedWhileDown
+        time = new.wallTime?.milliseconds ?? 0
         if let gap = new.unwatched.last, gap != old.unwatched.last {
             let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
             events.append(RecordedEvent(.gap, "monitoring resumed, after \(span) without a working leader", at: gap.to.milliseconds))
@@ -63,7 +66,8 @@ struct ViewChanges {
         guard let before = old.membership, let after = new.membership, before != after else { return }
         for member in before.members where after.member(member.id) == nil { add(.member, [member.name], "removed from the cluster") }
         for member in after.members {
-            let (former, role): (Membership.Member?, String) = (before.member(member.id), member.role == .voter ? "voter" : "learner")
+            let former: Membership.Member? = before.member(member.id)
+            let role: String = member.role == .voter ? "voter" : "learner"
             if former?.role != member.role { add(.member, [member.name], former == nil ? "added as a \(role)" : "made a \(role)") }
             if let former, former.address != member.address { add(.member, [member.name], "moved to \(member.address)") }
         }
@@ -72,7 +76,8 @@ struct ViewChanges {
     private mutating func compareMemberStates() {
         let outages: [(id: UInt64, outage: Outage)] = Self.outages(from: old.uptime?.nodes, to: new.uptime?.nodes)
         for (id, row) in new.rows {
-            let (former, outage): (MemberState, Outage?) = (old.rows[id]?.state ?? .unknown, outages.first { $0.id == id.rawValue }?.outage)
+            let former: MemberState = old.rows[id]?.state ?? .unknown
+            let outage: Outage? = outages.first { $0.id == id.rawValue }?.outage
             if let outage { add(outage, of: row.name, fields: Self.ofMember) }
             if row.flapping, row.respondsAgain, old.rows[id]?.respondsAgain == false {
                 add(.state, [row.name], CauseRow.flappingPredicate, fields: Self.ofMember)
@@ -90,10 +95,12 @@ struct ViewChanges {
     }
 
     private mutating func compareLists() {
-        let (before, after): ([Target], [Target]) = (old.targetSet.targets, new.targetSet.targets)
+        let before: [Target] = old.targetSet.targets
+        let after: [Target] = new.targetSet.targets
         var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
         let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
-        var (changes, heirs): ([String: [String]], [(new: Int, old: Int)]) = ([:], [])
+        var changes: [String: [String]] = [:]
+        var heirs: [(new: Int, old: Int)] = []
         var edits: [String: [TargetEdit]] = [:]
         let author: String? = new.targetSet.list.map { $0.isByHand ? "watch apply" : "the files of \($0.source)" }
         func summary(_ verb: String, _ target: Target) -> String {
@@ -117,7 +124,8 @@ struct ViewChanges {
             for (change, names) in TargetEdit.namesByChange(group) { changes["\(summary): \(change)"] = names }
         }
         for heir in heirs {
-            let (target, former): (Target, String) = (after[heir.new], before[heir.old].name)
+            let target: Target = after[heir.new]
+            let former: String = before[heir.old].name
             if left.removeValue(forKey: former) != nil {
                 events.append(RecordedEvent(.list, of: [former], summary("renamed", target), detail: ", to \(target.name)", at: time))
             }
@@ -158,10 +166,12 @@ struct ViewChanges {
     }
 
     private mutating func compareWarnings() {
-        let (before, after): (ClusterWarnings, ClusterWarnings) = (old.targetSet.warnings, new.targetSet.warnings)
+        let before: ClusterWarnings = old.targetSet.warnings
+        let after: ClusterWarnings = new.targetSet.warnings
         guard before.targets != after.targets else { return }
         for id in Set((before.targets + after.targets).map(\.target)).sorted() {
-            let (had, has): (TargetWarnings, TargetWarnings) = (before.item(of: id)?.kinds ?? [], after.item(of: id)?.kinds ?? [])
+            let had: TargetWarnings = before.item(of: id)?.kinds ?? []
+            let has: TargetWarnings = after.item(of: id)?.kinds ?? []
             for (kind, label) in TargetWarnings.kinds where had.contains(kind) != has.contains(kind) {
                 let words: String = kind == .certificate ? "near certificate expiry" : WarningDocument.words(label)
                 add(.warning, names(of: [id]), has.contains(kind) ? words : "no longer marked as \(words)")

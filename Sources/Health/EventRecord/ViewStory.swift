@@ -21,7 +21,10 @@ public struct ViewStory: Sendable {
     private var waits: PageWaits?
 
     /// - Parameter toldThrough: the index that the node's previous process had reached, if it is known.
-    public init(node: String, toldThrough: LogIndex?) { (self.node, self.toldThrough) = (node, toldThrough) }
+    public init(node: String, toldThrough: LogIndex?) {
+        self.node = node
+        self.toldThrough = toldThrough
+    }
 
     /// - Parameter isReplay: whether the node is still catching up after its start. Its previous process may then have recorded the entry's
     ///   events already.
@@ -37,7 +40,8 @@ public struct ViewStory: Sendable {
         var events: [RecordedEvent]
         if index == last.index.next {
             let changes: ViewChanges = ViewChanges(from: last.view, to: view, movedWhileDown: movedWhileDown)
-            (events, movedWhileDown) = (changes.events, changes.movedWhileDown)
+            events = changes.events
+            movedWhileDown = changes.movedWhileDown
             waits = PageWaits(view)
             events += waits?.events(since: formerWaits ?? PageWaits(last.view), in: view, at: time) ?? []
             if view.membership != last.view.membership { undated += exchange(&events, with: []) }

@@ -39,8 +39,10 @@ extension Finding {
         var document: FindingDocument = FindingDocument(
             level: row.level == .notice ? "notice" : "warning", title: row.title, detail: detail.isEmpty ? nil : detail,
             runbook: kind.runbook)
-        (document.kind, document.count) = (kind.rawValue, count)
-        (document.subject, document.position) = (subject.isEmpty ? nil : subject, position.isEmpty ? nil : position)
+        document.kind = kind.rawValue
+        document.count = count
+        document.subject = subject.isEmpty ? nil : subject
+        document.position = position.isEmpty ? nil : position
         return document
     }
 }

@@ -34,7 +34,10 @@ public struct Finding: Equatable, Sendable {
     private static let maximumScalars: Int = 200
 
     public init(_ kind: FindingKind, of subject: String = "", count: Int = 1, names: [String] = [], cause: String? = nil) {
-        (self.kind, self.subject, self.count, self.names) = (kind, subject, count, names.prefix(Self.maximumNames).map(Redaction.text))
+        self.kind = kind
+        self.subject = subject
+        self.count = count
+        self.names = names.prefix(Self.maximumNames).map(Redaction.text)
         remarks = cause.map { [Remark(kind == .advice ? .advice : .finding, $0)] } ?? []
     }
 

@@ -65,14 +65,17 @@ public struct FindingTracker: Sendable {
     public mutating func update(_ view: ClusterHealthView, own: (id: NodeID, findings: [Finding])? = nil, atMilliseconds now: UInt64)
         -> Changes
     {
-        var (former, changes): ([Entry], Changes) = (entries, Changes())
+        var former: [Entry] = entries
+        var changes: Changes = Changes()
         func age(_ time: UInt64) -> UInt64 { now - min(now, time) }
         entries = []
         for finding in view.findings(own: own) {
             let row: FindingRow = finding.row
             var entry: Entry =
                 former.firstIndex { $0.finding.key == finding.key }.map { former.remove(at: $0) } ?? Entry(finding: finding, seenAt: now)
-            (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
+            entry.finding = finding
+            entry.since = entry.since ?? now
+            entry.seenAt = now
             entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
             if let start = entry.explainedSince {
                 // If another problem has explained the finding for long enough, restart the finding's hold. Otherwise the finding would
@@ -99,7 +102,8 @@ public struct FindingTracker: Sendable {
                 changes.ended.append(entry.finding)
                 continue
             }
-            (entry.since, entry.unexplainedSince) = (nil, nil)
+            entry.since = nil
+            entry.unexplainedSince = nil
             entries.append(entry)
         }
         return changes

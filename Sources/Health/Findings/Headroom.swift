@@ -14,7 +14,10 @@ public struct Headroom: Equatable, Sendable {
         public let available: UInt64
         public let total: UInt64
 
-        public init(available: UInt64, total: UInt64) { (self.available, self.total) = (available, total) }
+        public init(available: UInt64, total: UInt64) {
+            self.available = available
+            self.total = total
+        }
 
         func isUnder(percent: Int) -> Bool { Double(available) * 100 < Double(total) * Double(percent) }
     }

@@ -30,7 +30,8 @@ enum MemoryHeadroom {
 
     static func measure(procRoot: String) -> Headroom {
         var headroom: Headroom = Headroom()
-        let (cache, groups): (ProcFile?, ProcFile?) = (file(procRoot + "/spl/kstat/zfs/arcstats"), file(procRoot + "/self/cgroup"))
+        let cache: ProcFile? = file(procRoot + "/spl/kstat/zfs/arcstats")
+        let groups: ProcFile? = file(procRoot + "/self/cgroup")
         guard cache != nil || groups != nil, case .success(let table) = Result(catching: { try MountTable(procRoot: procRoot) }) else {
             return headroom
         }
@@ -49,7 +50,8 @@ enum MemoryHeadroom {
     private static func supplies(of line: String, _ table: MountTable) -> [Headroom.Supply] {
         let parts: [Substring] = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, parts[1].isEmpty || parts[1].split(separator: ",").contains("memory") else { return [] }
-        let (isUnified, names): (Bool, [Substring]) = (parts[1].isEmpty, parts[2].split(separator: "/"))
+        let isUnified: Bool = parts[1].isEmpty
+        let names: [Substring] = parts[2].split(separator: "/")
         let mount: MountTable.Mount? = table.mounts.last { mount in
             let hasMemory: Bool = isUnified ? mount.type == "cgroup2" : mount.type == "cgroup" && mount.options.contains("memory")
             return hasMemory && names.starts(with: mount.root.split(separator: "/"))

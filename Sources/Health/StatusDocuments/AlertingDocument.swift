@@ -98,7 +98,10 @@ public struct FailingReceiver: Codable, Equatable, Sendable {
     /// The receivers that may be affected. Empty if they are not known, as when the configuration cannot be read.
     public let receivers: [String]
 
-    public init(integration: String, receivers: [String]) { (self.integration, self.receivers) = (integration, receivers) }
+    public init(integration: String, receivers: [String]) {
+        self.integration = integration
+        self.receivers = receivers
+    }
 
     /// A phrase for messages, such as `to pager or tickets (slack)`.
     public var words: String {

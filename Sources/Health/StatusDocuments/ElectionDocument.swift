@@ -5,5 +5,8 @@ public struct ElectionDocument: Codable, Equatable, Sendable {
     /// The cause as a sentence.
     public var text: String
 
-    public init(cause: String, text: String) { (self.cause, self.text) = (cause, text) }
+    public init(cause: String, text: String) {
+        self.cause = cause
+        self.text = text
+    }
 }

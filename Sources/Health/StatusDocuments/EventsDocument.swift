@@ -39,7 +39,10 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
         public var reason: String
         public var count: Int
 
-        public init(reason: String, count: Int) { (self.reason, self.count) = (reason, count) }
+        public init(reason: String, count: Int) {
+            self.reason = reason
+            self.count = count
+        }
     }
 
     enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, causes, at, removed }

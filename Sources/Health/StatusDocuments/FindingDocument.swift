@@ -13,7 +13,10 @@ public struct FindingDocument: Codable, Equatable, Sendable {
     public var position: String?
 
     public init(level: String, title: String, detail: String? = nil, runbook: String? = nil) {
-        (self.level, self.title, self.detail, self.runbook) = (level, title, detail, runbook)
+        self.level = level
+        self.title = title
+        self.detail = detail
+        self.runbook = runbook
     }
 
     /// Title and detail in one line.

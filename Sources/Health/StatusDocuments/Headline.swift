@@ -17,7 +17,10 @@ public struct Headline {
         _ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = [], suggestsPromotions: Bool = true
     ) {
         self.suggestsPromotions = suggestsPromotions
-        (self.status, self.view, self.isStarting, self.reportedBehind) = (status, view, isStarting, reportedBehind)
+        self.status = status
+        self.view = view
+        self.isStarting = isStarting
+        self.reportedBehind = reportedBehind
         standing = ClusterStanding(status, view)
     }
 
@@ -61,7 +64,8 @@ public struct Headline {
         // Down targets come first, because users notice a down target but not a down member. Among warnings the members come first, because
         // a member's problem may explain the warnings about targets.
         let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
-        let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
+        let targets: [FindingDocument] = targets
+        let members: [FindingDocument] = members
         let all: [FindingDocument] = targets.filter(isFirst) + connections + members + promotions + targets.filter { !isFirst($0) }
         return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
     }

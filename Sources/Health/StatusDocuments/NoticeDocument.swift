@@ -15,6 +15,11 @@ public struct NoticeDocument: Codable, Equatable, Sendable {
     }
 
     public init(id: UInt32, text: String, target: String?, start: Timestamp, end: Timestamp?, isActive: Bool) {
-        (self.id, self.text, self.target, self.start, self.end, self.isActive) = (id, text, target, start, end, isActive)
+        self.id = id
+        self.text = text
+        self.target = target
+        self.start = start
+        self.end = end
+        self.isActive = isActive
     }
 }

@@ -16,7 +16,10 @@ public struct PageDocument: Codable, Equatable, Sendable {
     }
 
     public init(dueSince: Timestamp? = nil, reason: String? = nil, waitingTargets: Int? = nil, text: String? = nil) {
-        (self.dueSince, self.reason, self.waitingTargets, self.text) = (dueSince, reason, waitingTargets, text)
+        self.dueSince = dueSince
+        self.reason = reason
+        self.waitingTargets = waitingTargets
+        self.text = text
     }
 
     /// Removes `text` if it explains why the page waits. Call this if the view is stale: a leader may have paged meanwhile, so the text

@@ -21,6 +21,10 @@ public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     }
 
     public init(title: String, start: Timestamp, end: Timestamp, reason: String, isRecurring: Bool) {
-        (self.title, self.start, self.end, self.reason, self.isRecurring) = (title, start, end, reason, isRecurring)
+        self.title = title
+        self.start = start
+        self.end = end
+        self.reason = reason
+        self.isRecurring = isRecurring
     }
 }

@@ -5,7 +5,10 @@ public struct PresentCause: Equatable, Sendable {
     /// The host that failed, if the target redirected the probe to another server.
     public let host: String?
 
-    public init(reason: String, host: String? = nil) { (self.reason, self.host) = (reason, host) }
+    public init(reason: String, host: String? = nil) {
+        self.reason = reason
+        self.host = host
+    }
 
     /// The target responds again, and the probers are only confirming its recovery.
     public static let responding: PresentCause = PresentCause(reason: "responds again")

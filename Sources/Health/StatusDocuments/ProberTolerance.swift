@@ -7,7 +7,8 @@ public struct ProberTolerance {
     private static let fewest: Int = 2
 
     public init(_ status: StatusDocument, _ view: ViewDocument) {
-        (self.status, voters) = (status, view.members.filter { $0.role == "voter" })
+        self.status = status
+        voters = view.members.filter { $0.role == "voter" }
     }
 
     /// A warning about the targets that stopping `member` would make unknown. Nil if every target keeps its verdict.

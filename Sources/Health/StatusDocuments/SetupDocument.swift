@@ -19,7 +19,10 @@ public struct SetupDocument: Codable, Equatable, Sendable {
         public var member: String
         public var version: String
 
-        public init(member: String, version: String) { (self.member, self.version) = (member, version) }
+        public init(member: String, version: String) {
+            self.member = member
+            self.version = version
+        }
     }
 
     public struct Certificate: Codable, Equatable, Sendable {
@@ -35,7 +38,9 @@ public struct SetupDocument: Codable, Equatable, Sendable {
         }
 
         public init(member: String, certificate: String, expires: Timestamp, now: Timestamp) {
-            (self.member, self.certificate, self.expires) = (member, certificate, expires)
+            self.member = member
+            self.certificate = certificate
+            self.expires = expires
             isExpired = expires.milliseconds < now.milliseconds
         }
 

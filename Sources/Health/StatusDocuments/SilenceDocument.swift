@@ -21,7 +21,10 @@ public struct SilenceDocument: Codable, Equatable, Sendable {
     }
 
     public init(id: String, author: String, reason: String, until: Timestamp) {
-        (self.id, self.author, self.reason, self.until) = (id, author, reason, until)
+        self.id = id
+        self.author = author
+        self.reason = reason
+        self.until = until
     }
 
     /// What the silence covers, such as `db1, db2 and 18 more`.
@@ -41,6 +44,8 @@ public struct SilenceOutcomeDocument: Codable, Equatable, Sendable {
     public var errors: [String]
 
     public init(message: String, notes: [String], errors: [String]) {
-        (self.message, self.notes, self.errors) = (message, notes, errors)
+        self.message = message
+        self.notes = notes
+        self.errors = errors
     }
 }

@@ -49,7 +49,8 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
         func names(always result: String) -> [String] {
             probers.filter { $0.result == result && ($0.recent ?? []).allSatisfy { [result, "no_result"].contains($0.result) } }.map(\.name)
         }
-        let (reaching, failing): ([String], [String]) = (names(always: "success"), names(always: "failure"))
+        let reaching: [String] = names(always: "success")
+        let failing: [String] = names(always: "failure")
         let withResult: Int = probers.count { $0.result == "success" || $0.result == "failure" }
         guard !reaching.isEmpty, !failing.isEmpty, reaching.count + failing.count == withResult else { return }
         hint =
@@ -101,7 +102,10 @@ public struct ProberDocument: Codable, Equatable, Sendable {
 
         public init(_ address: String, host: String? = nil, reason: String?, ageSeconds: Double?, certificateExpires: Timestamp?) {
             self.host = host
-            (self.address, self.reason, self.ageSeconds, self.certificateExpires) = (address, reason, ageSeconds, certificateExpires)
+            self.address = address
+            self.reason = reason
+            self.ageSeconds = ageSeconds
+            self.certificateExpires = certificateExpires
             result = ageSeconds == nil ? "no_result" : reason == nil ? "success" : "failure"
         }
     }

@@ -50,7 +50,9 @@ public struct ListSettingsDocument: Codable, Equatable, Sendable {
 
     /// - Parameter modules: the names in the module file, or nil if the node has no module file.
     public init(modules: [String]?, files: [String]? = nil) {
-        (hasModuleFile, self.modules, self.files) = (modules != nil, modules ?? [], files)
+        hasModuleFile = modules != nil
+        self.modules = modules ?? []
+        self.files = files
     }
 }
 
@@ -77,7 +79,9 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
         enum CodingKeys: String, CodingKey { case added, removed, changed }
 
         public init(added: [String], removed: [String], changed: [String]) {
-            (self.added, self.removed, self.changed) = (added, removed, changed)
+            self.added = added
+            self.removed = removed
+            self.changed = changed
         }
     }
 

@@ -19,7 +19,11 @@ public struct TargetSourceDocument: Codable, Equatable, Sendable {
         case isStale = "stale"
     }
 
-    public init(name: String, error: String?) { (self.name, self.error, isStale) = (name, error, error != nil) }
+    public init(name: String, error: String?) {
+        self.name = name
+        self.error = error
+        isStale = error != nil
+    }
 
     /// The source's state in one line, such as `http://prometheus:9090: 12 listed, 1 missing`.
     public var line: String {

@@ -38,7 +38,10 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
         }
 
         public init(at: Timestamp, kind: String, text: String, fields: LabelsDocument) {
-            (self.at, self.kind, self.text, self.fields) = (at, kind, text, fields)
+            self.at = at
+            self.kind = kind
+            self.text = text
+            self.fields = fields
         }
     }
 
@@ -49,10 +52,16 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
         public var reason: String
         public var text: String
 
-        public init(node: String, reason: String, text: String) { (self.node, self.reason, self.text) = (node, reason, text) }
+        public init(node: String, reason: String, text: String) {
+            self.node = node
+            self.reason = reason
+            self.text = text
+        }
     }
 
     public init(events: [Event], missing: [Missing], older: Timestamp?) {
-        (self.events, self.missing, self.older) = (events, missing, older)
+        self.events = events
+        self.missing = missing
+        self.older = older
     }
 }

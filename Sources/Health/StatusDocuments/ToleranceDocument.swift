@@ -26,7 +26,10 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     }
 
     public init(quorum: Int, targets: Int? = nil, dependent: Int = 0, indispensable: [String] = []) {
-        (self.quorum, self.targets, self.dependent, self.indispensable) = (quorum, targets, dependent, indispensable)
+        self.quorum = quorum
+        self.targets = targets
+        self.dependent = dependent
+        self.indispensable = indispensable
     }
 }
 

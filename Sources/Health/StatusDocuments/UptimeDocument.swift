@@ -39,7 +39,9 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         public var titles: [String]
 
         public init(outage: HistoryDocument.Outage, targets: Int, titles: [String]) {
-            (self.outage, self.targets, self.titles) = (outage, targets, titles)
+            self.outage = outage
+            self.targets = targets
+            self.titles = titles
         }
     }
 

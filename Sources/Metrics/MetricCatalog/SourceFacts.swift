@@ -7,7 +7,11 @@ public struct SourceFacts: Equatable, Sendable {
     let skipped: Int
 
     public init(name: String, isStale: Bool, listed: Int, missing: Int, skipped: Int) {
-        (self.name, self.isStale, self.listed, self.missing, self.skipped) = (name, isStale, listed, missing, skipped)
+        self.name = name
+        self.isStale = isStale
+        self.listed = listed
+        self.missing = missing
+        self.skipped = skipped
     }
 
     /// The numbers of targets, each with its values of the labels `source` and `state`.

@@ -84,7 +84,9 @@ public struct TargetsState: Equatable, Sendable {
     /// - Complexity: O(targets × members)
     public func targets(in facts: ViewFacts) -> [TargetFacts] {
         let targetSet = facts.view.targetSet
-        var (nextMaintained, nextFlapping, nextCertificate) = (0, 0, 0)
+        var nextMaintained = 0
+        var nextFlapping = 0
+        var nextCertificate = 0
         var targets: [TargetFacts] = []
         targets.reserveCapacity(targetSet.rows.count)
         for (position, row) in targetSet.rows.enumerated() {

@@ -30,7 +30,9 @@ public struct DNSMessage: Sendable {
                     data: bytes[Int($0.data)...].prefix(Int($0.length)), nameOffset: Int($0.name))
             }
         }
-        (answers, authorities, additionals) = (section(1), section(2), section(3))
+        answers = section(1)
+        authorities = section(2)
+        additionals = section(3)
         self.bytes = bytes
     }
 
@@ -56,7 +58,8 @@ public struct DNSMessage: Sendable {
         var owner = FieldReader(message: bytes, rest: bytes[record.nameOffset...])
         guard let name = owner.text(of: .name) else { return nil }
         if record.type == .opt {
-            let (version, flags) = (record.ttlSeconds >> 16 & 0xFF, record.ttlSeconds & 0x8000 == 0 ? "" : " do")
+            let version = record.ttlSeconds >> 16 & 0xFF
+            let flags = record.ttlSeconds & 0x8000 == 0 ? "" : " do"
             return "\n;; OPT PSEUDOSECTION:\n; EDNS: version \(version); flags:\(flags); udp: \(record.recordClass.number)"
         }
         let start = "\(name)\t\(record.ttlSeconds)\t"

@@ -13,7 +13,10 @@ struct Evaluation {
     /// would read the body again.
     private var known: [ObjectIdentifier: (result: Result<Value, Fault>, readValues: [ReadValue])] = [:]
 
-    init(_ body: JSONBody, source: [UInt8]) { (self.body, self.source) = (body, source) }
+    init(_ body: JSONBody, source: [UInt8]) {
+        self.body = body
+        self.source = source
+    }
 
     mutating func truth(of expression: Expression) throws(Fault) -> Bool {
         guard case .bool(let truth) = try value(of: expression) else { throw .failed }
@@ -49,13 +52,16 @@ struct Evaluation {
         case .loop(let decidedBy, let variable, _): return .bool(try loop(operands[0], operands[1], variable, decidedBy: decidedBy))
         case .choice: return try value(of: operands[truth(of: operands[0]) ? 1 : 2])
         case .equal(let wanted):
-            let (left, right): (Value, Value) = (try value(of: operands[0]), try value(of: operands[1]))
+            let left: Value = try value(of: operands[0])
+            let right: Value = try value(of: operands[1])
             return .bool(try body.isEqual(left, right) == wanted)
         case .order(let less, let equal, let greater):
-            let (left, right): (Value, Value) = (try value(of: operands[0]), try value(of: operands[1]))
+            let left: Value = try value(of: operands[0])
+            let right: Value = try value(of: operands[1])
             return .bool(try body.isLess(left, right) ? less : body.isLess(right, left) ? greater : equal)
         case .isIn:
-            let (wanted, container): (Value, Value) = (try value(of: operands[0]), try value(of: operands[1]))
+            let wanted: Value = try value(of: operands[0])
+            let container: Value = try value(of: operands[1])
             return .bool(try body.contains(wanted, in: container))
         case .size:
             let counted: Value = try value(of: operands[0])
@@ -117,7 +123,8 @@ struct Evaluation {
         let start: Int = readValues.count
         var rest: Value = try value(of: range)
         let mark: Int = readValues.count
-        var (index, failed): (Int, [ReadValue]?) = (0, nil)
+        var index: Int = 0
+        var failed: [ReadValue]? = nil
         func named(_ found: ArraySlice<ReadValue>) -> [ReadValue] {
             guard case .list = rest, mark == start + 1 else { return Array(found) }
             return found.map { $0.replacing(variable, by: readValues[start].path + "[\(index)]".utf8) }

@@ -47,7 +47,9 @@ final class Expression: Sendable {
     var range: Range<Int> { Int(bounds.lowerBound)..<Int(bounds.upperBound) }
 
     init(_ form: Form, _ kind: Kind, _ operands: [Expression], range: Range<Int>) {
-        (self.form, self.kind, self.operands) = (form, kind, operands)
+        self.form = form
+        self.kind = kind
+        self.operands = operands
         bounds = UInt16(range.lowerBound)..<UInt16(range.upperBound)
         height = 1 + (operands.map(\.height).max() ?? 0)
         let read: Int8? = operands.compactMap(\.outerVariable).min()

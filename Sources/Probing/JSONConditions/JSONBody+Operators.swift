@@ -18,7 +18,8 @@ extension JSONBody {
             }
             return try !skip(&other)
         case (.map(let one), .map(let other)):
-            let (own, others): ([ArraySlice<UInt8>: Int], [ArraySlice<UInt8>: Int]) = (try entries(ofMap: one), try entries(ofMap: other))
+            let own: [ArraySlice<UInt8>: Int] = try entries(ofMap: one)
+            let others: [ArraySlice<UInt8>: Int] = try entries(ofMap: other)
             guard own.count == others.count else { return false }
             // Compare the entries in the body's order, so that all probers reach a limit at the same point.
             for (key, offset) in own.sorted(by: { $0.value < $1.value }) {

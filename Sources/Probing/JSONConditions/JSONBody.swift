@@ -38,7 +38,10 @@ struct JSONBody {
     /// Creates a reader that may do at most `steps` steps of work.
     ///
     /// - Parameter bytes: a body that `JSONValidator` has accepted.
-    init(_ bytes: [UInt8], steps: Int) { (self.bytes, stepsLeft) = (bytes, steps) }
+    init(_ bytes: [UInt8], steps: Int) {
+        self.bytes = bytes
+        stepsLeft = steps
+    }
 
     /// Deducts work from `stepsLeft`, and throws if too few steps are left. One step takes about as long as reading one byte.
     mutating func spend(_ steps: Int) throws(Fault) {
@@ -85,7 +88,8 @@ struct JSONBody {
     }
 
     mutating func count(of elements: Elements) throws(Fault) -> Int {
-        var (rest, count): (Elements, Int) = (elements, 0)
+        var rest: Elements = elements
+        var count: Int = 0
         while try skip(&rest) { count += 1 }
         return count
     }
@@ -95,14 +99,16 @@ struct JSONBody {
     mutating func nextEntry(_ offset: inout Int) throws(Fault) -> (key: ArraySlice<UInt8>, value: Int)? {
         guard bytes[offset] != .closeMap else { return nil }
         let keyEnd: Int = try end(ofValueAt: offset)
-        let (key, value): (ArraySlice<UInt8>, Int) = (try text(offset + 1..<keyEnd - 1), try start(from: keyEnd))
+        let key: ArraySlice<UInt8> = try text(offset + 1..<keyEnd - 1)
+        let value: Int = try start(from: keyEnd)
         offset = try start(from: end(ofValueAt: value))
         return (key, value)
     }
 
     /// Looks up a key in an object. If the key occurs twice, the last value counts.
     mutating func member(_ key: ArraySlice<UInt8>, ofMap map: Int) throws(Fault) -> Value? {
-        var (offset, found): (Int, Int?) = (map, nil)
+        var offset: Int = map
+        var found: Int? = nil
         while let entry = try nextEntry(&offset) {
             if entry.key == key { found = entry.value }
         }
@@ -112,7 +118,8 @@ struct JSONBody {
 
     /// Maps each key of an object to the offset of its value.
     mutating func entries(ofMap map: Int) throws(Fault) -> [ArraySlice<UInt8>: Int] {
-        var (offset, entries): (Int, [ArraySlice<UInt8>: Int]) = (map, [:])
+        var offset: Int = map
+        var entries: [ArraySlice<UInt8>: Int] = [:]
         while let entry = try nextEntry(&offset) {
             try spend(128)
             entries[entry.key] = entry.value
@@ -130,7 +137,8 @@ struct JSONBody {
     }
 
     private mutating func end(ofValueAt offset: Int) throws(Fault) -> Int {
-        var (position, depth): (Int, Int) = (offset, 0)
+        var position: Int = offset
+        var depth: Int = 0
         repeat {
             let byte: UInt8 = bytes[position]
             position += 1
@@ -168,7 +176,8 @@ struct JSONBody {
             if code & 0xFC00 == 0xD800, rest.starts(with: #"\u"#.utf8), let low = rest.dropFirst(2).number(digits: 4, radix: 16),
                 low & 0xFC00 == 0xDC00
             {
-                (code, rest) = (0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF), rest.dropFirst(6))
+                code = 0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF)
+                rest = rest.dropFirst(6)
             }
             result += (Unicode.Scalar(code) ?? "\u{FFFD}").utf8
         }

@@ -33,7 +33,8 @@ public struct JSONCondition: Sendable {
         }
         root = try Parser.parse(source, patterns: patterns)
         let parts: [Expression] = root.parts
-        var (hasLoop, program): (Bool, Int) = (false, 0)
+        var hasLoop: Bool = false
+        var program: Int = 0
         for part in parts {
             switch part.form {
             case .loop: hasLoop = true
@@ -61,7 +62,8 @@ public struct JSONCondition: Sendable {
         } catch {
             if error == .exhausted { return .exhausted }
         }
-        var (shown, paths): ([String], [ArraySlice<UInt8>]) = ([], [])
+        var shown: [String] = []
+        var paths: [ArraySlice<UInt8>] = []
         for readValue in evaluation.readValues where shown.count < ReadValue.maximumShown && !paths.contains(readValue.path) {
             paths.append(readValue.path)
             shown.append(readValue.words(in: &evaluation.body))

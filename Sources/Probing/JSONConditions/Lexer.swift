@@ -19,7 +19,10 @@ struct Lexer {
 
     private static let symbols: [String] = ["==", "!=", "<=", ">=", "&&", "||"] + "<>!()[]{}.,?:+-*/%".map(String.init)
 
-    init(_ source: [UInt8]) { (self.source, rest) = (source, source[...]) }
+    init(_ source: [UInt8]) {
+        self.source = source
+        rest = source[...]
+    }
 
     mutating func advance() throws(ConditionError) {
         formerEnd = rest.startIndex
@@ -91,7 +94,8 @@ struct Lexer {
     }
 
     private mutating func readEscape() throws(ConditionError) -> Unicode.Scalar {
-        let (offset, letter): (Int, UInt8) = (rest.startIndex - 1, rest.first ?? 0)
+        let offset: Int = rest.startIndex - 1
+        let letter: UInt8 = rest.first ?? 0
         if #"abfnrtv\'"`?"#.utf8.contains(letter) { return Unicode.Scalar(take(1).first?.unescaped ?? 0) }
         let isOctal: Bool = "0123".utf8.contains(letter)
         if !isOctal { _ = take(1) }

@@ -97,7 +97,8 @@ struct Parser {
 
     private mutating func unary() throws(ConditionError) -> Expression {
         let start: Int = lexer.start
-        var (negations, signs): (Int, Int) = (0, 0)
+        var negations: Int = 0
+        var signs: Int = 0
         while try take("!") { negations += 1 }
         while try take("-") { signs += 1 }
         var operand: Expression
@@ -193,7 +194,8 @@ struct Parser {
     // MARK: Values
 
     private mutating func primary() throws(ConditionError) -> Expression {
-        let (token, start): (Lexer.Token, Int) = (lexer.token, lexer.start)
+        let token: Lexer.Token = lexer.token
+        let start: Int = lexer.start
         if case .number(let digits) = token { return try number(digits) }
         try lexer.advance()
         switch token {

@@ -120,7 +120,8 @@ struct CachedName {
     /// - Returns: nil if all candidates must be searched in that order.
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
         defer { isDoubted = false }
-        (chargedQueries, hasNewRecord) = (0, false)
+        chargedQueries = 0
+        hasNewRecord = false
         let shortcut: NameLookup.Shortcut? = knownQueries(among: candidates)
         let hasRoom: Bool = isDoubted && budget.hasRoom(isRecentFailure: isRecent(failingSince), at: askedAt)
         if let shortcut, !hasRoom { return shortcut }
@@ -177,7 +178,9 @@ struct CachedName {
             // A name without addresses needs no new search: the failed probe has just made one, even if that search was slow.
             if !families.isEmpty, !wasJustSearched(at: now) { searchedAt = CachedName.never }
         }
-        (failedAt, isDoubted, isRechecked) = (now, true, false)
+        failedAt = now
+        isDoubted = true
+        isRechecked = false
         expireAddresses()
         // Start a lookup now only if the failed probe used an old result. If its result was fresh, the next probe starts the lookup.
         return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
@@ -203,13 +206,21 @@ struct CachedName {
     }
 
     mutating func wasFound(as name: String, at now: Int64) {
-        if let qualifiedName, qualifiedName != name { (former, hasNewRecord, searchedAt) = ((qualifiedName, now), true, askedAt) }
+        if let qualifiedName, qualifiedName != name {
+            former = (qualifiedName, now)
+            hasNewRecord = true
+            searchedAt = askedAt
+        }
         qualifiedName = name
         queriedName = name
         note(nil, askedAt: now)
     }
 
-    mutating func expire() { (v4.expiresAt, v6.expiresAt, searchedAt) = (CachedName.never, CachedName.never, CachedName.never) }
+    mutating func expire() {
+        v4.expiresAt = CachedName.never
+        v6.expiresAt = CachedName.never
+        searchedAt = CachedName.never
+    }
 
     /// Stores the C library's result, unless the call was so slow that a later lookup has already ended.
     mutating func note(_ result: SystemResult?, askedAt: Int64) {
@@ -224,7 +235,8 @@ struct CachedName {
         // The name server's rate limit may refuse the extra lookup before a page. Ignore that error if the name was already missing.
         // Otherwise the probe would have no result, and the target would not page.
         let staysMissing: Bool = isRechecked && families.isEmpty && records.hasResponse && records.error == nil
-        (records.askedAt, records.error) = (askedAt, staysMissing ? nil : reply.error)
+        records.askedAt = askedAt
+        records.error = staysMissing ? nil : reply.error
         if reply.error == nil {
             records.hasResponse = true
             records.isBroken = false
@@ -233,16 +245,22 @@ struct CachedName {
         let seconds: Int64
         if case .found(let found, let ttl) = reply {
             let ordered = records.addresses.filter(found.contains) + found.filter { !records.addresses.contains($0) }
-            let (first, last) = (ordered.filter(routable.contains), ordered.filter { !routable.contains($0) })
+            let first = ordered.filter(routable.contains)
+            let last = ordered.filter { !routable.contains($0) }
             records.addresses = Array((first + last).prefix(CachedName.maximumAddresses))
             records.routable = UInt8(min(first.count, CachedName.maximumAddresses))
-            (records.missesInARow, records.vanishedAt) = (0, CachedName.never)
+            records.missesInARow = 0
+            records.vanishedAt = CachedName.never
             if !hadAddresses { hasNewRecord = true }
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
             records.validUntil = now + seconds * MonotonicClock.second
         } else {
             // Drop the addresses of a deleted record, because they may belong to another machine now.
-            if reply.error == nil, hadAddresses { (records.addresses, records.routable, records.vanishedAt) = ([], 0, now) }
+            if reply.error == nil, hadAddresses {
+                records.addresses = []
+                records.routable = 0
+                records.vanishedAt = now
+            }
             seconds = min(1 << records.missesInARow, CachedName.longestBackoffSeconds)
             if seconds < CachedName.longestBackoffSeconds { records.missesInARow += 1 }
         }

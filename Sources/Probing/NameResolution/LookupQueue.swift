@@ -115,7 +115,10 @@ final class LookupQueue {
 
     private func startLookups() {
         while inFlight < LookupQueue.maximumInFlight {
-            if outgoing.isEmpty { (outgoing, incoming) = (incoming.reversed(), []) }
+            if outgoing.isEmpty {
+                outgoing = incoming.reversed()
+                incoming = []
+            }
             guard let (host, askedAt) = outgoing.popLast() else { return }
             if let error = files.error {
                 record(LookupQueue.both(.failed(error)), of: host, askedAt: askedAt)
@@ -190,7 +193,8 @@ final class LookupQueue {
     }
 
     private func conclude(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?) {
-        let (now, hasFailed) = (loop.now, name == nil && replies.values.contains { $0.error != nil })
+        let now = loop.now
+        let hasFailed = name == nil && replies.values.contains { $0.error != nil }
         let control = resolver.cache.withLock { $0.count(host, foundAs: name, hasFailed: hasFailed, at: now) }
         record(replies, of: host, askedAt: askedAt)
         if let control { add(control, askedAt: now) }

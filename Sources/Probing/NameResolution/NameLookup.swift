@@ -104,7 +104,8 @@ final class NameLookup {
     }
 
     private func askNext() {
-        (round, replies) = (round + 1, [:])
+        round += 1
+        replies = [:]
         guard let (name, asked) = steps.popFirst() else {
             let reply = isExpectedAbsent ? .noName : firstFailure ?? .noName
             return end([.v4: reply, .v6: reply], foundAs: nil)

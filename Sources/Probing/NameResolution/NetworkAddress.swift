@@ -26,11 +26,13 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         switch unsafe Int32(place.pointee.sa_family) {
         case AF_INET:
             bytes.0 = unsafe UInt64(UnsafeRawPointer(place).loadUnaligned(as: sockaddr_in.self).sin_addr.s_addr)
-            (isIPv6, scope) = (false, 0)
+            isIPv6 = false
+            scope = 0
         case AF_INET6:
             let place = unsafe UnsafeRawPointer(place).loadUnaligned(as: sockaddr_in6.self)
             bytes = unsafe withUnsafeBytes(of: place.sin6_addr) { unsafe $0.loadUnaligned(as: (UInt64, UInt64).self) }
-            (isIPv6, scope) = (true, place.sin6_scope_id)
+            isIPv6 = true
+            scope = place.sin6_scope_id
         default: return nil
         }
         self.bytes = bytes
@@ -41,7 +43,9 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         guard octets.count == 4 || octets.count == 16 else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
         unsafe withUnsafeMutableBytes(of: &bytes) { unsafe $0.copyBytes(from: octets) }
-        (isIPv6, scope, self.bytes) = (octets.count == 16, 0, bytes)
+        isIPv6 = octets.count == 16
+        scope = 0
+        self.bytes = bytes
     }
 
     public var octets: [UInt8] { unsafe withUnsafeBytes(of: bytes) { unsafe Array($0.prefix(isIPv6 ? 16 : 4)) } }

@@ -36,7 +36,8 @@ public final class Resolver: Sendable {
     ) -> Resolution? {
         guard host.utf8.count <= 254, !host.isEmpty, !host.utf8.contains(0) else { return .notFound }
         guard let thread = runningThread() else { return .unavailable("the DNS resolver is not running") }
-        let (now, timeout) = (MonotonicClock.now, Int64(min(timeout, .seconds(3_600)) / .nanoseconds(1)))
+        let now = MonotonicClock.now
+        let timeout = Int64(min(timeout, .seconds(3_600)) / .nanoseconds(1))
         let grace = min(timeout / 4, MonotonicClock.second)
         let (isDue, known) = cache.withLock { $0.use(host, choice, grace: grace, at: now) }
         guard isDue || known == nil else { return known }

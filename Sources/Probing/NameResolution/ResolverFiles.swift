@@ -38,7 +38,9 @@ struct ResolverFiles {
                 return false
             }
         }
-        (stamps, error, services) = (current, nil, [])
+        stamps = current
+        error = nil
+        services = []
         configuration =
             settings.server.map { ResolverConfiguration(Array("nameserver \($0)".utf8)) }
             ?? ResolverConfiguration(texts[0] + ResolverFiles.environment.utf8, hostname: ResolverFiles.hostname)

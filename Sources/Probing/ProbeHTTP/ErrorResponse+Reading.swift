@@ -6,7 +6,8 @@ extension ErrorResponse {
     private static let shownBytes: Int = 512
     /// How many bytes of a plain and of a compressed body are kept. Both exceed `shownBytes`, so that a secret which crosses the end of the
     /// shown text is still recognised, and so that a compressed body yields enough text.
-    private static let (plainBytes, compressedBytes): (Int, Int) = (640, 1_024)
+    private static let plainBytes: Int = 640
+    private static let compressedBytes: Int = 1_024
     /// More of a compressed HTML page is kept, because its text may follow a long `<head>`.
     private static let compressedPageBytes: Int = 8 << 10
     private static let maximumHeaderScalars: Int = 128
@@ -61,7 +62,8 @@ extension ErrorResponse {
 
     /// Masks what follows a suspicious name, as in `"token": "…"`, `password=…` and `Bearer …`.
     private static func maskingFields(_ text: String) -> String {
-        var (result, rest): (String, Substring) = ("", text[...])
+        var result: String = ""
+        var rest: Substring = text[...]
         while !rest.isEmpty {
             let word: Substring = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
             let gap: Substring = rest[word.endIndex...].prefix { " :=\"'\\".contains($0) }

@@ -43,7 +43,8 @@ public func fetch(
     guard let parsed = HTTPURL(url) else { throw FetchError(description: "the address is no valid http or https URL") }
     var request: HTTPRequest = HTTPRequest(parsed)
     if let json {
-        (request.method, request.body) = ("POST", json)
+        request.method = "POST"
+        request.body = json
         request.headers["Content-Type"] = "application/json"
     } else if let method {
         request.method = method
@@ -57,7 +58,9 @@ private func fetchKeepingMethod(
     _ first: HTTPRequest, options: HTTPClientOptions, limit: Int, timeout: Duration
 ) async throws(FetchError) -> FetchedResponse {
     let deadline: ContinuousClock.Instant = .now + timeout
-    var (request, single, redirect): (HTTPRequest, HTTPClientOptions, String) = (first, options, "")
+    var request: HTTPRequest = first
+    var single: HTTPClientOptions = options
+    var redirect: String = ""
     single.followsRedirects = false
     for _ in 0...RedirectChain.maximumRedirects {
         let response: FetchedResponse
@@ -73,7 +76,8 @@ private func fetchKeepingMethod(
         guard options.followsRedirects, response.status != 303, url.isSameServer(as: first.url) else {
             throw FetchError(description: redirect + "a \(first.method) does not follow that; give the final URL")
         }
-        (request.url, request.authority) = (url, url.authority)
+        request.url = url
+        request.authority = url.authority
     }
     throw FetchError(description: redirect + "too many redirects")
 }

@@ -78,7 +78,11 @@ struct HTTP1Parser {
             let written: ArraySlice<UInt8> = content.prefix { $0 != .space }
             let code: ArraySlice<UInt8> = content[written.endIndex...].drop { $0 == .space }.prefix { $0 != .space }
             guard code.count == 3, let number = Self.number(code, radix: 10) else { throw Self.invalid("status") }
-            (version, status, fields, mayFold, state) = (written.prefix(8).text, number, [], false, .headers)
+            version = written.prefix(8).text
+            status = number
+            fields = []
+            mayFold = false
+            state = .headers
             phrase = number >= 400 ? content[code.endIndex...].trimmed.text : ""
         case .headers where line.first == .space || line.first == UInt8(ascii: "\t"):
             if mayFold, !content.isEmpty { fields[fields.count - 1].value += (fields.last?.value == "" ? "" : " ") + content.text }
@@ -100,7 +104,8 @@ struct HTTP1Parser {
     private mutating func take(field: ArraySlice<UInt8>) throws(HTTPFailure) {
         guard let colon = field.firstIndex(of: .colon) else { throw Self.invalid("header") }
         guard fields.count < ResponseHead.maximumFields else { throw .headersTooLarge }
-        let (name, value): (ArraySlice<UInt8>, ArraySlice<UInt8>) = (field[..<colon], field[(colon + 1)...].trimmed)
+        let name: ArraySlice<UInt8> = field[..<colon]
+        let value: ArraySlice<UInt8> = field[(colon + 1)...].trimmed
         mayFold = !name.isEmpty && !name.contains(.space)
         guard mayFold else { return }
         // Percent-encode a `Location` that is not UTF-8, because converting it to a string would lose bytes of the path.

@@ -116,7 +116,8 @@ import CNghttp2
         return unsafe text.withUnsafeMutableBufferPointer { text in
             guard var next = text.baseAddress else { return false }
             let list: [nghttp2_nv] = unsafe headers.map { field in
-                let (name, value): (Int, Int) = (field.name.utf8.count, field.value.utf8.count)
+                let name: Int = field.name.utf8.count
+                let value: Int = field.value.utf8.count
                 defer { unsafe next += name + value }
                 return unsafe nghttp2_nv(name: next, value: next + name, namelen: name, valuelen: value, flags: 0)
             }
@@ -218,7 +219,8 @@ import CNghttp2
         case NGHTTP2_HEADERS:
             events.append(.headers(fields, endsStream: header.endsStream))
             finishedHeaderBytes += unfinishedHeaderBytes
-            (fields, unfinishedHeaderBytes) = ([], 0)
+            fields = []
+            unfinishedHeaderBytes = 0
         case NGHTTP2_DATA: events.append(.endOfDataFrame(isEmpty: unsafe frame.data.padlen == header.length, endsStream: header.endsStream))
         case NGHTTP2_SETTINGS:
             if let headers = heldHeaders.take(), !submit(headers) { fail(.closed("the HTTP/2 connection takes no request")) }

@@ -10,7 +10,11 @@ public func httpTimestamp(_ text: String) -> Int? {
     let isAsctime = words[1].first?.isLetter == true
     let numbers = (isAsctime ? [2, 6, 3, 4, 5] : [1, 3, 4, 5, 6]).compactMap { UInt16(words[$0].text).map(Int32.init) }
     guard numbers.count == 5, let month = months.firstIndex(where: words[isAsctime ? 1 : 2].equals) else { return nil }
-    let (day, year, hour, minute, second) = (numbers[0], numbers[1], numbers[2], numbers[3], numbers[4])
+    let day = numbers[0]
+    let year = numbers[1]
+    let hour = numbers[2]
+    let minute = numbers[3]
+    let second = numbers[4]
     guard (1...31).contains(day), hour < 24, minute < 60, second < 60 else { return nil }
     let yearsSince1900 = year < 69 ? year + 100 : year < 100 ? year : year - 1900
     var fields = unsafe tm(

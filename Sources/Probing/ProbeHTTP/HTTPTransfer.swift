@@ -87,7 +87,8 @@ public final class HTTPTransfer {
     public func doubtToken() { token?.doubt() }
 
     private func send(isRepeated: Bool = false) {
-        (isResolved, self.isRepeated) = (true, isRepeated)
+        isResolved = true
+        self.isRepeated = isRepeated
         if let token, !token.hasAsked { return token.obtain { self.send() } }
         run.beginRequest(redirectedTo: chain.isAtFirstServer ? nil : url.shortAuthority)
         var request: HTTPRequest = chain.request
@@ -98,7 +99,8 @@ public final class HTTPTransfer {
         client.open(destination, in: run) { [self] connection, codec in
             if let token, token.authorization == nil { return token.finishWithoutToken() }
             run.traffic.httpRequests += 1
-            (self.connection, http1) = (connection, codec as? HTTP1Codec)
+            self.connection = connection
+            http1 = codec as? HTTP1Codec
             run.begin("processing")
             HTTPExchange.start(codec, on: connection, of: run) { [self] part in
                 // Decompression may have ended the transfer meanwhile.
@@ -182,13 +184,15 @@ public final class HTTPTransfer {
         // Normally only pause the connection, because the run closes it once the probe's outcome is known. If the body exceeds its limit,
         // close at once to stop the download.
         if body.exceedsLimit { connection?.close() } else { connection?.pause() }
-        (connection, http1) = (nil, nil)
+        connection = nil
+        http1 = nil
         guard let head else { return run.fail(failure ?? .incomplete) }
         handler.finish(self, head: head, failure: failure)
     }
 
     private func close() {
         connection?.close()
-        (connection, http1) = (nil, nil)
+        connection = nil
+        http1 = nil
     }
 }

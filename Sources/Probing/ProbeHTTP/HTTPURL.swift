@@ -17,7 +17,8 @@ public struct HTTPURL: Equatable, Sendable {
         guard isSecure || address.scheme == "http" else {
             throw AddressError("begins with an unknown scheme", allowed: "a URL with http:// or https://")
         }
-        (endpoint, credentials) = (HostPort(host: address.host, port: address.port), address.credentials)
+        endpoint = HostPort(host: address.host, port: address.port)
+        credentials = address.credentials
         requestTarget = Self.escaped(Array((address.path ?? "/").utf8)[...])
     }
 

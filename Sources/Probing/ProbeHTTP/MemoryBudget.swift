@@ -69,11 +69,13 @@ public final class MemoryBudget: Sendable {
 
         private func take(_ size: Int, from state: inout State) -> Bool {
             let former: Int = held.load(ordering: .relaxed)
-            var (used, usedByLargest): (Int, Int) = (state.used, state.usedByLargest)
+            var used: Int = state.used
+            var usedByLargest: Int = state.usedByLargest
             if budget.isLargest(former) { usedByLargest -= former } else { used -= former }
             if budget.isLargest(size) { usedByLargest += size } else { used += size }
             guard (budget.isLargest(size) ? usedByLargest : used) <= budget.ceiling(forSize: size) else { return false }
-            (state.used, state.usedByLargest) = (used, usedByLargest)
+            state.used = used
+            state.usedByLargest = usedByLargest
             held.store(size, ordering: .relaxed)
             return true
         }

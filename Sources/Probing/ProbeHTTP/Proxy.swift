@@ -37,7 +37,8 @@ struct ProxyExceptions: Sendable {
     }
 
     func contains(host: String, port: UInt16) -> Bool {
-        let (name, octets) = (host.lowercased(), NetworkAddress(numeric: host)?.octets)
+        let name = host.lowercased()
+        let octets = NetworkAddress(numeric: host)?.octets
         return rules.contains { rule in
             switch rule {
             case .all: return true

@@ -24,7 +24,8 @@ final class BuiltInHTTPProbe: CheckedKind {
         private static let maximumBodyBytes: Int = 4 << 20
         /// A body that is incomplete at the timeout can count as a healthy stream. For that, `sufficientBodyBytes` must have arrived, and
         /// the latest bytes must be at most `longestPause` old.
-        private static let (sufficientBodyBytes, longestPause): (Int, Duration) = (256 << 10, .seconds(1))
+        private static let sufficientBodyBytes: Int = 256 << 10
+        private static let longestPause: Duration = .seconds(1)
 
         /// The template that each probe copies and adjusts. It is shared, because an `HTTPClient` is a large value.
         private static let client: HTTPClient = HTTPClient()
@@ -37,14 +38,18 @@ final class BuiltInHTTPProbe: CheckedKind {
             var rules: ResponseRules = ResponseRules()
             rules.negotiatesGzip = true
             rules.head.statuses = followsRedirects ? .success : .successOrRedirect
-            (self.followsRedirects, skipsVerification) = (followsRedirects, checks.skipsVerification ?? false)
+            self.followsRedirects = followsRedirects
+            skipsVerification = checks.skipsVerification ?? false
             self.rules = rules.applying(checks)
         }
 
         func transfer(_ request: HTTPRequest, enablesHTTP2: Bool, reserved: MemoryBudget.Reservation?, in run: ProbeRun) -> HTTPTransfer {
             var client: HTTPClient = Self.client
-            (client.options.enablesHTTP2, client.options.followsRedirects) = (enablesHTTP2, followsRedirects)
-            (client.options.tls.insecureSkipVerify, client.toleratesReset, client.toleratesEmptyBody) = (skipsVerification, true, true)
+            client.options.enablesHTTP2 = enablesHTTP2
+            client.options.followsRedirects = followsRedirects
+            client.options.tls.insecureSkipVerify = skipsVerification
+            client.toleratesReset = true
+            client.toleratesEmptyBody = true
             let check: ResponseCheck? = rules.content.needsBody ? ResponseCheck(rules, reserved: reserved) : nil
             let transfer: HTTPTransfer = HTTPTransfer(
                 request, client: client, run: run, handler: check.map { $0 as any ResponseHandler } ?? self)
@@ -97,7 +102,8 @@ final class BuiltInHTTPProbe: CheckedKind {
         let fixed: Variant? = (checks.followsRedirects ?? (checks.statuses?.hasRedirect == true ? false : nil)).map {
             Variant(checks, followsRedirects: $0)
         }
-        (staying, following) = (fixed ?? Variant(checks, followsRedirects: false), fixed ?? Variant(checks, followsRedirects: true))
+        staying = fixed ?? Variant(checks, followsRedirects: false)
+        following = fixed ?? Variant(checks, followsRedirects: true)
     }
 
     convenience init(_ options: OptionSection) { self.init() }

@@ -25,7 +25,8 @@ public struct GRPCProbe: ConfigurableKind {
         if options.has("tls_config"), !usesTLS { options.warn("tls_config", "has no effect without tls: true") }
         message = HealthCheck.request(service: try options.string("service") ?? "")
         for header in try options.headerLists("metadata") {
-            let (name, value) = (header.name.lowercased(), header.value.revealed)
+            let name = header.name.lowercased()
+            let value = header.value.revealed
             metadata.fields.append((name, name.hasSuffix("-bin") ? Data(value.utf8).base64EncodedString().filter { $0 != "=" } : value))
         }
     }

@@ -24,7 +24,8 @@ struct HTTPMetrics: ProbeMetrics {
         lastModified = head?.headers["Last-Modified"].flatMap { $0.utf8.count <= 64 ? $0 : nil }
         isResolved = transfer.isResolved
         isSecure = head != nil && transfer.url.isSecure
-        (failedByExpression, failedByCondition) = (check?.failsByExpression ?? false, check?.failsByCondition)
+        failedByExpression = check?.failsByExpression ?? false
+        failedByCondition = check?.failsByCondition
     }
 
     var httpStatus: Int? { status }

@@ -37,7 +37,9 @@ public struct TCPProbe: ConfigurableKind {
     }
 
     private init(usesTLS: Bool = false, steps: [QueryResponse.Step] = []) {
-        (choice, source, tls) = (.any, nil, TLSOptions())
+        choice = .any
+        source = nil
+        tls = TLSOptions()
         self.usesTLS = usesTLS
         self.steps = steps
     }

@@ -54,7 +54,8 @@ public struct HTTPClientOptions: Hashable, Sendable {
         guard given.count < 2 else { throw section.error(given[0], "and \(given[1]) are both given; allowed: one of them") }
         if section.has("basic_auth") {
             let basic = try section.section("basic_auth")
-            let (user, password) = (try basic.credential("username") ?? "", basic.conceal(try basic.credential("password") ?? ""))
+            let user = try basic.credential("username") ?? ""
+            let password = basic.conceal(try basic.credential("password") ?? "")
             return "Basic " + basic.conceal(Data("\(user):\(password.revealed)".utf8).base64EncodedString()).revealed
         }
         let custom = try section.section("authorization")

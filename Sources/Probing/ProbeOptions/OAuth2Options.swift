@@ -24,7 +24,8 @@ public final class OAuth2Options: Hashable, Sendable {
 
     /// Reads the options from the YAML mapping under `oauth2`.
     init(_ section: OptionSection) throws(OptionError) {
-        let (id, url): (String?, String?) = (try section.string("client_id"), try section.string("token_url"))
+        let id: String? = try section.string("client_id")
+        let url: String? = try section.string("token_url")
         clientSecret = section.conceal(try section.credential("client_secret") ?? "")
         parameters = try Self.parameters(section)
         tls = try TLSOptions(section.section("tls_config"))
@@ -43,7 +44,8 @@ public final class OAuth2Options: Hashable, Sendable {
         if !["http://", "https://"].contains(where: url.lowercased().hasPrefix) {
             section.unusable("token_url", "is no URL with http:// or https://")
         }
-        (clientID, tokenURL) = (id, Secret(url))
+        clientID = id
+        tokenURL = Secret(url)
     }
 
     /// Returns the object that all clients with these options share, such as their token cache. The first call creates it with `make`.
@@ -62,7 +64,8 @@ public final class OAuth2Options: Hashable, Sendable {
 
     private static func parameters(_ section: OptionSection) throws(OptionError) -> [String: Secret] {
         var form: [String: Secret] = ["grant_type": Secret(grant)]
-        let (scopes, own): ([String], OptionSection) = (try section.strings("scopes"), try section.section("endpoint_params"))
+        let scopes: [String] = try section.strings("scopes")
+        let own: OptionSection = try section.section("endpoint_params")
         if !scopes.isEmpty { form["scope"] = Secret(scopes.joined(separator: " ")) }
         for name in own.keys {
             if name == "scope", !scopes.isEmpty { own.unusable(name, "and scopes are both given; allowed: one of them") }

@@ -73,7 +73,8 @@ extension OptionSection {
 
     /// The value of `key`, or the content of `key_file`. Both together are an error. An unreadable file makes the options unusable.
     public func bytesOrFile(_ key: String) throws(OptionError) -> [UInt8]? {
-        let (inline, path) = (try bytes(key), try string(key + "_file"))
+        let inline = try bytes(key)
+        let path = try string(key + "_file")
         guard inline == nil || path == nil else { throw error(key, "and \(key)_file are both given; allowed: one of them") }
         return inline ?? path.flatMap { content(of: $0, key + "_file") }
     }

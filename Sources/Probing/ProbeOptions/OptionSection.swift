@@ -23,7 +23,10 @@ public final class OptionSection {
     var ownSecrets: [Secret] = []
 
     init(_ node: DocumentNode, name: String, file: OptionFile, isPrivate: Bool) throws(OptionError) {
-        (self.file, self.name, self.isPrivate, place) = (file, name, isPrivate, node.place)
+        self.file = file
+        self.name = name
+        self.isPrivate = isPrivate
+        place = node.place
         file.sectionsLeft -= 1
         guard file.sectionsLeft >= 0 else { throw file.error(nil, "has too many sections, counting those that aliases repeat") }
         switch node.content {

@@ -14,7 +14,8 @@ public struct ProxyOptions: Hashable, Sendable {
 
     init(_ section: OptionSection) throws(OptionError) {
         let url = try section.string("proxy_url").map(Secret.init)
-        (http, https) = (url, url)
+        http = url
+        https = url
         noProxy = try section.string("no_proxy") ?? ""
         isFromEnvironment = try section.bool("proxy_from_environment") ?? false
         connectHeaders = try section.headerLists("proxy_connect_header")

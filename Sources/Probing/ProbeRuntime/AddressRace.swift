@@ -35,7 +35,8 @@ final class AddressRace {
 
     private init(first: ProbeRun) {
         self.first = first
-        (runs, completion) = ([first], first.completion)
+        runs = [first]
+        completion = first.completion
         first.completion = ended
         first.race = self
     }
@@ -58,7 +59,9 @@ final class AddressRace {
     private func startOthers() {
         while completion != nil, let route = waiting.popLast() {
             let run = first.worker.makeRun(first.request, completion: ended)
-            (run.race, run.compression, run.lookup.given) = (self, first.compression, route)
+            run.race = self
+            run.compression = first.compression
+            run.lookup.given = route
             run.lookup.address = route.first?.hop.address
             runs.append(run)
             run.start()

@@ -53,9 +53,11 @@ public final class ProbeEnvironment: Sendable {
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses
-        (resets, ports) = (settings.resets, settings.ports)
+        resets = settings.resets
+        ports = settings.ports
         failsBlockedNames = settings.systemScope != .allNames
-        (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
+        allowsCompression = settings.allowsCompression
+        traffic = settings.traffic
         tlsClients = TLSClients(systemFile: settings.certificateAuthorities)
         sockets = SocketBudget(maximum: maximumSockets)
     }

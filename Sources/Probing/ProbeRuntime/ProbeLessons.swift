@@ -35,6 +35,7 @@ public struct CompressionChoice: Sendable {
     /// Records a failed request, and chooses whether the next one asks for compression.
     public mutating func failed() {
         // Plain requests that have just worked get a second try. Otherwise a broken compressor would turn each single failure into two.
-        (isAllowed, wasLastPlainSuccess) = (!isAllowed && !wasLastPlainSuccess, false)
+        isAllowed = !isAllowed && !wasLastPlainSuccess
+        wasLastPlainSuccess = false
     }
 }

@@ -36,7 +36,8 @@ extension ProbeRun {
         guard !isFinished else { return }
         begin("resolve")
         if lookup.began == nil {
-            (lookup.began, lookup.firstHost) = (loop.now, host.host)
+            lookup.began = loop.now
+            lookup.firstHost = host.host
             if let given = lookup.address { return use([given], of: host.host, then) }
         }
         if let numeric = host.numeric {

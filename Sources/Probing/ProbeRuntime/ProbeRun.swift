@@ -87,7 +87,9 @@ public final class ProbeRun {
         self.worker = worker
         self.completion = completion
         began = worker.loop.now
-        (clockStart, phaseBegan, lastStep) = (began, began, began)
+        clockStart = began
+        phaseBegan = began
+        lastStep = began
         phases.reserveCapacity(2)
     }
 
@@ -135,7 +137,11 @@ public final class ProbeRun {
     /// Forgets the previous request's address and error response (see `ProbeScene`).
     ///
     /// - Parameter host: the server to which a redirect has led; nil for the target's own.
-    public func beginRequest(redirectedTo host: String?) { (redirectHost, dialled, errorResponse) = (host, nil, nil) }
+    public func beginRequest(redirectedTo host: String?) {
+        redirectHost = host
+        dialled = nil
+        errorResponse = nil
+    }
 
     func note(_ shown: ShownCertificates) {
         guard reportsCertificates, certificates?.joined(with: shown) ?? shown !== certificates else { return }
@@ -159,7 +165,8 @@ public final class ProbeRun {
     /// Restarts the timeout after a wait that is not the target's fault, such as for an OAuth2 token. If no phase has begun yet, the wait
     /// is also left out of the probe's duration.
     public func restartTimeout() {
-        (clockStart, lag) = (loop.now, 0)
+        clockStart = loop.now
+        lag = 0
         if phases.isEmpty { began = clockStart }
     }
 
@@ -169,7 +176,8 @@ public final class ProbeRun {
     public func offload<Value: Sendable>(cost: Int = .max, _ work: @escaping @Sendable () -> Value, then: @escaping (Value) -> Void) {
         guard !isFinished else { return }
         guard cost > BackgroundWork.negligibleCost else { return then(work()) }
-        let (resume, deadline) = (continuation(then), clockStart + request.timeout + lag)
+        let resume = continuation(then)
+        let deadline = clockStart + request.timeout + lag
         if !worker.environment.background.submit(cost: cost, { if MonotonicClock.now < deadline { resume(work()) } }) {
             giveUp(.overloaded)
         }
@@ -228,26 +236,41 @@ public final class ProbeRun {
 
     private func finish(_ outcome: ProbeResult.Outcome, _ detail: String) {
         guard !isFinished else { return }
-        (isFinished, self.outcome) = (true, outcome)
+        isFinished = true
+        self.outcome = outcome
         endPhase()
         let onFinish = onFinish.take()
         onFinish?()
         for socket in sockets { socket.close() }
         for timer in timers { loop.cancel(timer) }
         loop.cancel(deadlineTimer)
-        (sockets, continuations, onTimeout, retry) = ([], [], nil, nil)
+        sockets = []
+        continuations = []
+        onTimeout = nil
+        retry = nil
         worker.remove(self)
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
         // Forget that the target has a large body. Otherwise each probe of a dead target would be first in the queue for body memory, and
         // would hold that memory until the timeout.
         if case .failure = outcome, !hasMeasuredBody, !isTrial { withLessons { $0.largeBody = nil } }
-        if case .failure = outcome, !isTrial { withLessons { ($0.closing, $0.doubtedNames) = (nil, lookup.names) } }
+        if case .failure = outcome, !isTrial {
+            withLessons {
+                $0.closing = nil
+                $0.doubtedNames = lookup.names
+            }
+        }
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
-        (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
-        (result.traffic, result.isBlemish, trial, race) = (traffic, isBlemish, nil, nil)
+        result.address = lookup.address
+        result.tls = tls
+        result.certificates = certificates
+        result.metrics = metrics
+        result.traffic = traffic
+        result.isBlemish = isBlemish
+        trial = nil
+        race = nil
         result.loginObstacle = loginObstacle
         if !lookup.route.isEmpty { result.redirectedRoute = lookup.route }
         if lookup.address?.isIPv6 == true || !lookup.route.isEmpty { reportIPv6(of: result) }

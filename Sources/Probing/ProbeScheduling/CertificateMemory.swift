@@ -33,7 +33,11 @@ struct CertificateMemory: Sendable {
         if let shown = probe.certificates {
             guard shown.expiring(by: thresholds, at: probe.endedAt) == nil else {
                 takesTurns = takesTurns || healthyExpiry.map { $0 > shown.earliest.expiry } == true
-                return (expiring, since, probesWithout, isSure) = (shown, now, 0, true)
+                expiring = shown
+                since = now
+                probesWithout = 0
+                isSure = true
+                return
             }
             healthyExpiry = shown.earliest.expiry
         }
@@ -43,6 +47,9 @@ struct CertificateMemory: Sendable {
         let isGone: Bool = now - (since ?? now) >= (probesWithout >= needed.probes ? needed.time : Self.longestWait)
         isSure = isSure || isGone || healthyExpiry == nil
         // A changed threshold takes effect at once.
-        if isGone || expiring?.expiring(by: thresholds, at: probe.endedAt) == nil { (expiring, takesTurns) = (nil, false) }
+        if isGone || expiring?.expiring(by: thresholds, at: probe.endedAt) == nil {
+            expiring = nil
+            takesTurns = false
+        }
     }
 }

@@ -37,7 +37,9 @@ struct ProbeRhythm: Sendable {
         }
         let catchUpTime = catchUpSpacing * Int64(timings.count { $0.interval > $0.pace })
         return timings.indices.map { position in
-            let (timing, interval, set) = (timings[position], intervals[position], sets[position])
+            let timing = timings[position]
+            let interval = intervals[position]
+            let set = sets[position]
             let group = groups[set].position(of: interval, by: \.interval) ?? 0
             let (_, count, rank) = groups[set][group]
             groups[set][group].placed += 1

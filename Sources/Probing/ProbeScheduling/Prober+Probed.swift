@@ -120,7 +120,8 @@ extension Prober {
                     // probe that the view awaits.
                     history.responded(mayBeLuck: confirms)
                 }
-                (silentSince, succeeded) = (now, began)
+                silentSince = now
+                succeeded = began
             }
         }
 
@@ -144,7 +145,8 @@ extension Prober {
 
         mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
             guard isOn != isInMaintenance else { return }
-            (isInMaintenance, isFromMaintenance) = (isOn, true)
+            isInMaintenance = isOn
+            isFromMaintenance = true
             if isOn { history.maintenanceBegins() } else { releasedAt = now }
         }
     }

@@ -27,7 +27,8 @@ extension Prober {
             exception.hasNeverResponded = stage == .lost && !targets[position].hasResponded
             report.exceptions.append(exception)
         }
-        (report.opinions, report.skipped) = (opinions, skipped)
+        report.opinions = opinions
+        report.skipped = skipped
         report.responses = requests.responses
         if !report.exceptions.isEmpty { report.timing = settings }
         return report

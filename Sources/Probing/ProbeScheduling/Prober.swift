@@ -105,7 +105,9 @@ public struct Prober: Sendable {
         let rhythms = ProbeRhythm.spread(
             timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), sets: sets,
             turns: [(turn, proberCount)] + share.parts.map { ($0.turn, $0.set.voters.count) })
-        (self.knownThrough, self.settings, skipped) = (knownThrough, settings, share.skipped)
+        self.knownThrough = knownThrough
+        self.settings = settings
+        skipped = share.skipped
         let isFirst = ids.isEmpty
         if isFirst { readyBy = now + warmUp }
         var kept: [Probed] = []
@@ -141,7 +143,8 @@ public struct Prober: Sendable {
             quality.thresholds = thresholds?[position] ?? WarningThresholds()
             return quality
         }
-        (ids, targets) = (wanted, kept)
+        ids = wanted
+        targets = kept
         inFlight = targets.count { $0.isInFlight }
         owed = targets.count { $0.isOwed }
         revision += 1
@@ -282,7 +285,8 @@ public struct Prober: Sendable {
     private mutating func beginHistory(at position: Int) {
         guard targets[position].isOwed else { return }
         targets[position].isOwed = false
-        (targets[position].history, targets[position].recovery) = (TargetHistory(), RecoveryClock())
+        targets[position].history = TargetHistory()
+        targets[position].recovery = RecoveryClock()
         owed -= 1
     }
 
@@ -314,7 +318,8 @@ public struct Prober: Sendable {
         if isReady { revision += 1 }
         isRecovering = false
         for position in targets.indices where setIndex == nil || targets[position].setIndex == setIndex {
-            (targets[position].isOwed, targets[position].anewSince) = (true, now)
+            targets[position].isOwed = true
+            targets[position].anewSince = now
         }
         owed = targets.count { $0.isOwed }
         readyBy = now + warmUp

@@ -22,7 +22,8 @@ struct Reachability: Sendable {
     init(of set: ProberSet?, after former: [Reachability]) {
         self.set = set
         guard let known = former.first(where: { $0.set?.voters == set?.voters && $0.set?.fewest == set?.fewest }) else { return }
-        (isBlind, isolatedUntil) = (known.isBlind, known.isolatedUntil)
+        isBlind = known.isBlind
+        isolatedUntil = known.isolatedUntil
     }
 
     var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }

@@ -15,7 +15,8 @@ struct RecoveryClock: Sendable {
     ///
     /// - Parameter wasLost: whether the target was lost before this probe.
     mutating func record(isSuccess: Bool, wasLost: Bool, at now: MonotonicInstant) {
-        (repeatedAt, hasSucceededLast) = (isSuccess == hasSucceededLast ? repeatedAt ?? now : nil, isSuccess)
+        repeatedAt = isSuccess == hasSucceededLast ? repeatedAt ?? now : nil
+        hasSucceededLast = isSuccess
         if !wasLost { delayNanoseconds = now.nanoseconds - (repeatedAt ?? now).nanoseconds }
     }
 

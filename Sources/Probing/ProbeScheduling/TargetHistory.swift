@@ -80,10 +80,14 @@ struct TargetHistory: Equatable, Sendable {
             stage = .reached
         case .reached, .failing, .wavering: stage = .reached
         case .lost:
-            if limitedWeight == 1, !hasRetried { (limitedWeight, hasRetried) = (nil, true) }
+            if limitedWeight == 1, !hasRetried {
+                limitedWeight = nil
+                hasRetried = true
+            }
             guard run >= responsesNeeded else { return }
             returns = min(returns, .max - 1) + 1
-            (stage, limitedWeight) = (.reached, nil)
+            stage = .reached
+            limitedWeight = nil
         }
         if run >= TargetHistory.forgetfulRun { returns = 0 }
     }
@@ -92,10 +96,12 @@ struct TargetHistory: Equatable, Sendable {
         mayBeLuck = false
         guard stage != .lost || hasFailedLast || limitedWeight != nil else {
             let isLimit = problem == .refused || [429, 503].contains { problem.label == TargetProblem(status: $0).label }
-            (run, limitedWeight) = isLimit ? (run, 8) : (1, 1)
+            if !isLimit { run = 1 }
+            limitedWeight = isLimit ? 8 : 1
             return
         }
-        (limitedWeight, hasRetried) = (nil, false)
+        limitedWeight = nil
+        hasRetried = false
         let isRefusedAgain = hasFailedLast && self.problem == .refused && problem == .refused
         self.problem = problem
         let wasSteady = stage == .unprobed || (!hasFailedLast && run >= TargetHistory.steadyRun)

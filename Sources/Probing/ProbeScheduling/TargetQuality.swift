@@ -55,7 +55,9 @@ struct TargetQuality: Sendable {
     /// Excuses the current run of failures, because the prober has just found that it is isolated.
     mutating func excuseLatestFailures() {
         guard failures & 1 == 1 else { return }
-        (failures, counted, lostSince) = (failures & (failures + 1), 0, nil)
+        failures = failures & (failures + 1)
+        counted = 0
+        lostSince = nil
         judgeFailures()
     }
 
@@ -73,7 +75,8 @@ struct TargetQuality: Sendable {
     private mutating func judgeFailures() {
         guard let limit = thresholds.unreliableFailures else { return settled.set(.unreliable, raises: false, clears: true) }
         // Count the runs by addition: the sum carries one bit out of each run of `misses` that contains a failure.
-        let (count, runs): (Int, Int) = (failures.nonzeroBitCount, ((misses + failures) & ~misses).nonzeroBitCount)
+        let count: Int = failures.nonzeroBitCount
+        let runs: Int = ((misses + failures) & ~misses).nonzeroBitCount
         settled.set(
             .unreliable, raises: count >= limit && runs >= TargetQuality.fewestRuns,
             clears: count * 3 < limit && counted == RecentProbes.maximumCount)
@@ -114,6 +117,8 @@ public struct ProbeFacts: Sendable {
     public var knowsAllAddresses: Bool = true
 
     public init(duration: Duration, certificates: ShownCertificates? = nil, endedAt: WallTime = WallTime(milliseconds: 0)) {
-        (self.duration, self.certificates, self.endedAt) = (duration, certificates, endedAt)
+        self.duration = duration
+        self.certificates = certificates
+        self.endedAt = endedAt
     }
 }

@@ -10,7 +10,8 @@ struct Endpoint: Hashable, CustomStringConvertible {
     /// Parses an address. If the text is not a valid address, all of it counts as the host.
     init(_ text: String) {
         let address: Address? = try? Address(text)
-        (host, port) = ((address?.host ?? text).lowercased(), address?.port ?? (address?.scheme == "https" ? 443 : 80))
+        host = (address?.host ?? text).lowercased()
+        port = address?.port ?? (address?.scheme == "https" ? 443 : 80)
     }
 
     /// Whether the host always means the local machine. That includes the unspecified address.

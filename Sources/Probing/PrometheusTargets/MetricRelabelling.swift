@@ -30,12 +30,19 @@ public struct MetricRelabelling: Sendable {
     public init() {}
 
     public func reading(status: Int, body: [UInt8]) -> MetricRelabelling {
-        var (next, hasher): (MetricRelabelling, Hasher) = (self, Hasher())
-        (next.isRouteMissing, next.failure) = ([404, 405, 501].contains(status), status == 200 ? nil : "status \(status)")
+        var next: MetricRelabelling = self
+        var hasher: Hasher = Hasher()
+        next.isRouteMissing = [404, 405, 501].contains(status)
+        next.failure = status == 200 ? nil : "status \(status)"
         unsafe body.withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
         let digest: Int = hasher.finalize()
         guard status == 200, digest != self.digest else { return next }
-        if let jobs = Self.jobs(in: body) { (next.jobs, next.digest) = (jobs, digest) } else { next.fail("it has no configuration") }
+        if let jobs = Self.jobs(in: body) {
+            next.jobs = jobs
+            next.digest = digest
+        } else {
+            next.fail("it has no configuration")
+        }
         return next
     }
 
@@ -61,7 +68,8 @@ public struct MetricRelabelling: Sendable {
             return nil
         }
         let spellsOutDefaults: Bool = root["global"]?["evaluation_interval"] != nil && root["global"]?["scrape_timeout"] != nil
-        var (jobs, patterns): ([String: Job], [String: RegularExpression]) = ([:], [:])
+        var jobs: [String: Job] = [:]
+        var patterns: [String: RegularExpression] = [:]
         for node in root["scrape_configs"]?.elements ?? [] {
             var job: Job = Job()
             for rule in node["metric_relabel_configs"]?.elements ?? [] {

@@ -41,8 +41,11 @@ struct RelabelRule: Sendable {
         func text(_ key: String, default value: String) -> String {
             node[key].map { $0.text ?? "" } ?? (spellsOutDefaults && node["action"] != nil ? "" : value)
         }
-        (self.action, self.pattern, sources) = (action, pattern, node["source_labels"]?.elements.compactMap(\.text) ?? [])
-        (separator, target) = (text("separator", default: ";"), text("target_label", default: ""))
+        self.action = action
+        self.pattern = pattern
+        sources = node["source_labels"]?.elements.compactMap(\.text) ?? []
+        separator = text("separator", default: ";")
+        target = text("target_label", default: "")
         replacement = text("replacement", default: "$1")
     }
 

@@ -81,9 +81,8 @@ struct TargetCollector {
             guard sharesLoopback || !Endpoint(target.address).isLoopback else {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
-            (target.source, target.labels) = (
-                FittedLabels.cut(active.pool, to: PublishedLabels.maximumNameBytes), labels(of: active, named: target.name)
-            )
+            target.source = FittedLabels.cut(active.pool, to: PublishedLabels.maximumNameBytes)
+            target.labels = labels(of: active, named: target.name)
             if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
@@ -110,7 +109,8 @@ struct TargetCollector {
                 cause: "\(sign) belongs to another exporter; if it is a blackbox job, give it the parameter module",
                 wasAskedFor: settings.jobs != nil)
         }
-        let (module, hostname) = (active.parameters["module"] ?? "http_2xx", active.parameters["hostname"] ?? "")
+        let module = active.parameters["module"] ?? "http_2xx"
+        let hostname = active.parameters["hostname"] ?? ""
         var target: Target
         var named = Target(name: Self.masked(address), address: address)
         named.hostname = hostname
@@ -126,7 +126,8 @@ struct TargetCollector {
             throw Omission(cause: "the module \(module.quoted) is not in --probe.config-file")
         }
         target.name = name
-        (target.intervalMilliseconds, target.timeoutMilliseconds) = (active.intervalMilliseconds, active.timeoutMilliseconds)
+        target.intervalMilliseconds = active.intervalMilliseconds
+        target.timeoutMilliseconds = active.timeoutMilliseconds
         return target
     }
 

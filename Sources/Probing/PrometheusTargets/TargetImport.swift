@@ -33,7 +33,9 @@ public struct TargetImport: Sendable {
         result = reader.failure.map { .failed($0) } ?? reader.collector.result
         guard reader.failure == nil else { return }
         isPartial = reader.isPartial
-        (warnings, ignored, pools) = (reader.collector.warnings, reader.collector.ignored, reader.pools)
+        warnings = reader.collector.warnings
+        ignored = reader.collector.ignored
+        pools = reader.pools
         if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
     }
 

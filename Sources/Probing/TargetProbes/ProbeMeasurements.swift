@@ -17,7 +17,10 @@ public struct ProbeMeasurements: Sendable {
         let result: ProbeResult
         let survey: FallbackSurvey?
 
-        init(_ result: ProbeResult, survey: FallbackSurvey? = nil) { (self.result, self.survey) = (result, survey) }
+        init(_ result: ProbeResult, survey: FallbackSurvey? = nil) {
+            self.result = result
+            self.survey = survey
+        }
 
         /// The certificates of this probe, and of the name's other addresses.
         var certificates: ShownCertificates? { survey?.certificates?.joined(with: result.certificates) ?? result.certificates }
@@ -167,7 +170,8 @@ public struct ProbeMeasurements: Sendable {
     mutating func record(_ latest: Latest, recent: RecentProbes, of target: TargetID) -> Bool {
         guard let position = ids.position(of: target) else { return false }
         let hasChanged: Bool = latest.result.obstacle == nil && !latest.hasCause(of: entries[position].conclusive)
-        (entries[position].latest, entries[position].recent) = (latest, recent)
+        entries[position].latest = latest
+        entries[position].recent = recent
         if latest.result.obstacle == nil { entries[position].conclusive = latest }
         if latest.result.isSuccess { entries[position].furtherRequests = UInt8(clamping: latest.result.traffic.httpRequests - 1) }
         if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }

@@ -64,7 +64,8 @@ final class ProbeScheduler {
             return plan
         }
         let countedAs: [TargetID?] = owner.settings.countsResults ? namesakes(of: new) : []
-        (order, ids) = (new, new.targets.map { $0.0 })
+        order = new
+        ids = new.targets.map { $0.0 }
         let timings = plans.map { $0.timing }
         startSpacing = timings.contains { $0.interval < TargetSetTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
         // Rebuild the table outside the lock, because the node's event loop may wait for that lock.
@@ -118,7 +119,8 @@ final class ProbeScheduler {
             }
         }
         if loop.now >= nextReport {
-            (lastReport, reportedRevision) = (loop.now, prober.revision)
+            lastReport = loop.now
+            reportedRevision = prober.revision
             owner.report(prober.report(observer: owner.settings.observer, at: now))
         }
         for (target, latest) in changed {
@@ -136,7 +138,10 @@ final class ProbeScheduler {
             var facts: ProbeFacts = ProbeFacts(
                 duration: latest.result.duration, certificates: latest.certificates, endedAt: latest.result.endedAt)
             facts.isTrial = latest.result.isTrial
-            if let survey = latest.survey { (facts.needsFallback, facts.knowsAllAddresses) = (survey.needsFallback, survey.isComplete) }
+            if let survey = latest.survey {
+                facts.needsFallback = survey.needsFallback
+                facts.knowsAllAddresses = survey.isComplete
+            }
             prober.ended(target, latest.result.problem, facts: facts, at: now)
             return
         }

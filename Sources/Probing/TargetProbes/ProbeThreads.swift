@@ -23,7 +23,8 @@ final class ProbeThreads {
     private static let batchSize = 16
     /// The probes a second for each worker thread, and the light probes a second for the scheduler's thread. Both rates leave a thread
     /// mostly idle, so that measured times include little waiting.
-    private static let (ratePerThread, maximumLocalRate) = (100.0, 5_000.0)
+    private static let ratePerThread = 100.0
+    private static let maximumLocalRate = 5_000.0
 
     /// The results that wait for the scheduler: at most one for each probe in flight.
     private final class Outbox: Sendable {
@@ -35,7 +36,8 @@ final class ProbeThreads {
         init(wake: @escaping @Sendable () -> Void) { self.wake = wake }
 
         func add(_ result: ProbeResult, _ survey: FallbackSurvey? = nil, of target: TargetID) {
-            let (latest, limit) = (ProbeMeasurements.Latest(result, survey: survey), result.ended.nanoseconds + Outbox.longestWait)
+            let latest = ProbeMeasurements.Latest(result, survey: survey)
+            let limit = result.ended.nanoseconds + Outbox.longestWait
             let mustWake = state.withLock { state in
                 state.ended.append((target, latest))
                 return state.ended.count == 1 && state.nextTick > limit
@@ -55,7 +57,8 @@ final class ProbeThreads {
 
     /// Chooses the number of threads for a list, up to one for each CPU. They start when they get work.
     func size(for plans: [ProbePlan]) {
-        var (light, heavy) = (0.0, 0.0)
+        var light = 0.0
+        var heavy = 0.0
         for plan in plans {
             let rate = 1e9 / Double(max(1, plan.timing.interval.wholeNanoseconds))
             if plan.isLight { light += rate } else { heavy += rate }

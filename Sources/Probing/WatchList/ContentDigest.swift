@@ -34,9 +34,11 @@ struct ContentDigest {
 
     private mutating func add(_ text: String) {
         begin(kind: 4, count: text.utf8.count)
-        var (word, count): (UInt64, Int) = (0, 0)
+        var word: UInt64 = 0
+        var count: Int = 0
         for byte in text.utf8 {
-            (word, count) = (word &<< 8 | UInt64(byte), count + 1)
+            word = word &<< 8 | UInt64(byte)
+            count += 1
             if count & 7 == 0 { sum.add(word) }
         }
         if count & 7 != 0 { sum.add(word) }

@@ -14,11 +14,13 @@ struct FileSelection {
         let whole = FilePattern.matches(value)
         let name = value.prefix { $0 != "=" && $0 != "/" }
         guard whole.isEmpty, !name.isEmpty, value[name.endIndex...].hasPrefix("=") else {
-            (paths, module) = (whole, nil)
+            paths = whole
+            module = nil
             pattern = value
             return
         }
         pattern = String(value[name.endIndex...].dropFirst())
-        (paths, module) = (FilePattern.matches(pattern), String(name))
+        paths = FilePattern.matches(pattern)
+        module = String(name)
     }
 }

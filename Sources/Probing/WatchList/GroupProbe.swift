@@ -50,7 +50,8 @@ struct GroupProbe {
         } else {
             target = try (WrittenTarget(text).isURL ? BuiltInModule.http : .tcp).target(text, scheme: scheme, path: path)
         }
-        (target.intervalMilliseconds, target.timeoutMilliseconds) = (intervalMilliseconds, timeoutMilliseconds)
+        target.intervalMilliseconds = intervalMilliseconds
+        target.timeoutMilliseconds = timeoutMilliseconds
         return target
     }
 

@@ -17,7 +17,9 @@ struct GroupReader {
     private static let relabelling = "If relabelling makes an address of it, use --watch.prometheus"
 
     init(_ root: DocumentNode, _ context: ListContext, entriesLeft: Int, notes: FileNotes) {
-        (self.context, self.entriesLeft, self.notes) = (context, entriesLeft, notes)
+        self.context = context
+        self.entriesLeft = entriesLeft
+        self.notes = notes
         switch root.content {
         case .nothing: self.notes.warn(.start, "the file lists no targets")
         case .list(let groups):

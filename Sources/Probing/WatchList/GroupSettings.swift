@@ -25,7 +25,8 @@ struct GroupSettings {
     /// The target for an entry under `targets`.
     func target(_ text: String) throws(AddressError) -> Target {
         var target: Target = try probe.target(text)
-        (target.name, target.labels) = (member ?? text, labels)
+        target.name = member ?? text
+        target.labels = labels
         return target
     }
 

@@ -82,7 +82,8 @@ public struct KnownContents: Equatable, Sendable {
 
     /// Saves this value in the storage path, replacing its file atomically. This blocks on the disk.
     public func write(storagePath: String) throws {
-        let (path, bytes): (String, [UInt8]) = (Self.path(in: storagePath), Array(try JSONEncoder().encode(readings)))
+        let path: String = Self.path(in: storagePath)
+        let bytes: [UInt8] = Array(try JSONEncoder().encode(readings))
         func failure() -> WatchListErrors {
             WatchListErrors(remarks: [Remark(.finding, "\(path) cannot be written: \(fileReason(errno))")])
         }

@@ -28,7 +28,10 @@ public struct ListModules: Hashable, Sendable {
         self.init(hasFile: true, remaining: Set(selected).subtracting(targets.map(\.module)))
     }
 
-    private init(hasFile: Bool, remaining: Set<String>) { (self.hasFile, self.remaining) = (hasFile, remaining) }
+    private init(hasFile: Bool, remaining: Set<String>) {
+        self.hasFile = hasFile
+        self.remaining = remaining
+    }
 
     /// Whether the name of a built-in module means the built-in one, and not a module of the file.
     public func isBuiltIn(_ name: String) -> Bool { !hasFile || remaining.contains(name) }

@@ -13,7 +13,8 @@ struct ListedTarget {
     /// Whether both targets have the same address, and modules that probe it differently.
     func isAnotherProbe(of other: ListedTarget) -> Bool {
         guard written == other.written else { return false }
-        let (own, others) = (target, other.target)
+        let own = target
+        let others = other.target
         if own.module != others.module || own.hostname != others.hostname { return true }
         return module != other.module && (own.probe != others.probe || own.address != others.address)
     }

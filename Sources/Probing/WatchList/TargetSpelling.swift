@@ -29,7 +29,10 @@ struct TargetSpelling {
         }
     }
 
-    private init(text: String, labels: [Target.Label]) { (self.text, self.labels) = (text, labels) }
+    private init(text: String, labels: [Target.Label]) {
+        self.text = text
+        self.labels = labels
+    }
 
     /// The sets of labels that could select the module. A `module` label that the target publishes may already select it.
     private static func selectors(_ module: String, beside labels: [Target.Label], _ context: ListContext) -> [[Target.Label]] {

@@ -26,14 +26,17 @@ public enum WarningSetting: String, CaseIterable, Sendable {
         let duration: Duration? = DurationText.parse(text).flatMap { $0 > .zero && $0 <= .seconds(365 * 86_400) ? $0 : nil }
         let count: Int? = Int(text).flatMap { Self.failures.contains($0) ? $0 : nil }
         // Programs that write YAML 1.1 turn `off` into `false`.
-        let (isOn, isOff): (Bool, Bool) = (["on", "true"].contains(text.lowercased()), ["off", "false"].contains(text.lowercased()))
+        let isOn: Bool = ["on", "true"].contains(text.lowercased())
+        let isOff: Bool = ["off", "false"].contains(text.lowercased())
         guard isOff || (self == .fallback ? isOn : self == .unreliableFailures ? count != nil : duration != nil) else { return nil }
         var changed: WarningThresholds = thresholds
         switch self {
         case .unreliableFailures: changed.unreliableFailures = count
         case .slowAbove: changed.slowAbove = duration
         case .partialAfter: changed.partialAfter = duration
-        case .certificateWithin: (changed.certificateWithin, changed.followsLifetime) = (duration, false)
+        case .certificateWithin:
+            changed.certificateWithin = duration
+            changed.followsLifetime = false
         case .fallback: changed.warnsOfFallback = isOn
         }
         return changed

@@ -19,7 +19,10 @@ public struct WatchFiles: Equatable, Sendable {
     /// How the file that `init` writes begins. That file has only comments, which is an error in any other file.
     public static let templateStart: String = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change"
 
-    public init(patterns: [String], modules: ListModules = .builtIn) { (self.patterns, self.modules) = (patterns, modules) }
+    public init(patterns: [String], modules: ListModules = .builtIn) {
+        self.patterns = patterns
+        self.modules = modules
+    }
 
     /// Reads all files.
     ///

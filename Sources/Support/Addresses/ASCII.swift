@@ -31,7 +31,8 @@ extension ArraySlice<UInt8> {
 
     /// The bytes with their percent escapes decoded. An invalid escape stays as it is.
     public var percentDecoded: [UInt8] {
-        var (rest, plain): (Self, [UInt8]) = (self, [])
+        var rest: Self = self
+        var plain: [UInt8] = []
         while let byte = rest.popFirst() {
             let isEscape: Bool = byte == .percent && rest.count >= 2 && rest.prefix(2).allSatisfy { $0.isDigit || $0.isLetter }
             let decoded: UInt8? = isEscape ? UInt8(rest.prefix(2).text, radix: 16) : nil

@@ -38,7 +38,10 @@ public enum InternationalHost {
         var output = points.filter { $0 < 128 }.map { UInt8($0) }
         let basic = output.count
         if basic > 0 { output.append(UInt8(ascii: "-")) }
-        var (next, delta, bias, handled) = (128, 0, 72, basic)
+        var next = 128
+        var delta = 0
+        var bias = 72
+        var handled = basic
         while let least = points.filter({ $0 >= next }).min() {
             delta += (least - next) * (handled + 1)
             for point in points {
@@ -53,16 +56,22 @@ public enum InternationalHost {
                 }
                 output.append(digits[rest])
                 bias = adaptedBias(delta / (handled == basic ? 700 : 2), points: handled + 1)
-                (delta, handled) = (0, handled + 1)
+                delta = 0
+                handled += 1
             }
-            (delta, next) = (delta + 1, least + 1)
+            delta += 1
+            next = least + 1
         }
         return String(decoding: output, as: UTF8.self)
     }
 
     private static func adaptedBias(_ damped: Int, points: Int) -> Int {
-        var (delta, bias) = (damped + damped / points, 0)
-        while delta > 455 { (delta, bias) = (delta / 35, bias + 36) }
+        var delta = damped + damped / points
+        var bias = 0
+        while delta > 455 {
+            delta /= 35
+            bias += 36
+        }
         return bias + 36 * delta / (delta + 38)
     }
 }

@@ -18,7 +18,10 @@ public struct CommandExit: Error, Equatable {
         }
     }
 
-    private init(status: Int32, message: String) { (self.status, self.message) = (status, message) }
+    private init(status: Int32, message: String) {
+        self.status = status
+        self.message = message
+    }
 
     static func printing(_ text: String) -> CommandExit { CommandExit(status: 0, message: text) }
 

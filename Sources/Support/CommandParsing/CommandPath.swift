@@ -5,7 +5,11 @@ struct CommandPath {
     /// The words that select the command, beginning with the program's name.
     private(set) var names: [String]
 
-    init(program: any ParsableCommand.Type) { (self.program, command, names) = (program, program, [program.name]) }
+    init(program: any ParsableCommand.Type) {
+        self.program = program
+        command = program
+        names = [program.name]
+    }
 
     /// The command as the user types it.
     var text: String { names.joined(separator: " ") }

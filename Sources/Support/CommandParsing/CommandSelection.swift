@@ -6,10 +6,14 @@ extension ParsableCommand {
     /// - Parameter words: without the program's name.
     /// - Throws: a usage error, or the text to print if help, the version or completions are requested.
     public static func parseAsRoot(_ words: [String]) throws(CommandExit) -> any ParsableCommand {
-        var (path, rest): (CommandPath, ArraySlice<String>) = (CommandPath(program: self), words[...])
+        var path: CommandPath = CommandPath(program: self)
+        var rest: ArraySlice<String> = words[...]
         let wantsHelp: Bool = path.isGroup && rest.first == "help"
         if wantsHelp { rest.removeFirst() }
-        while let child = rest.first.flatMap(path.child(named:)) { (path, rest) = (child, rest.dropFirst()) }
+        while let child = rest.first.flatMap(path.child(named:)) {
+            path = child
+            rest = rest.dropFirst()
+        }
         if path.isGroup, !wantsHelp, let word = rest.first, !word.hasPrefix("-") {
             throw path.unknownCommand(word, before: rest.dropFirst())
         }

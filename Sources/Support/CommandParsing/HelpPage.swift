@@ -45,7 +45,8 @@ struct HelpPage {
 
     private func section(_ title: String, _ rows: [Row]) -> String {
         let lines: [String] = rows.map { row in
-            let (label, text): (String, String) = ("  " + row.label, wrapped(row.text, indent: Self.labelWidth))
+            let label: String = "  " + row.label
+            let text: String = wrapped(row.text, indent: Self.labelWidth)
             return label.count < Self.labelWidth ? label + text.dropFirst(label.count) : label + "\n" + text
         }
         return rows.isEmpty ? "" : ([title + ":"] + lines).joined(separator: "\n")

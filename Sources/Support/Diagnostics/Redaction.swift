@@ -5,7 +5,9 @@
 public enum Redaction {
     private static let mask = Array("xxxxx".utf8)
     private static let schemeEnd = Array("://".utf8)
-    private static let (at, colon, equals) = (UInt8(ascii: "@"), UInt8(ascii: ":"), UInt8(ascii: "="))
+    private static let at = UInt8(ascii: "@")
+    private static let colon = UInt8(ascii: ":")
+    private static let equals = UInt8(ascii: "=")
     private static let secretNames = ["key", "pass", "pw", "pwd", "auth", "sig", "jwt"]
     private static let secretSuffixes = [
         "token", "secret", "password", "passwd", "signature", "credential", "apikey", "accesskey", "secretkey", "_key", "-key",
@@ -49,7 +51,8 @@ public enum Redaction {
     }
 
     private static func maskingUsers(_ bytes: [UInt8]) -> [UInt8] {
-        var (result, rest) = ([UInt8](), bytes[...])
+        var result = [UInt8]()
+        var rest = bytes[...]
         while let byte = rest.popFirst() {
             result.append(byte)
             guard result.suffix(schemeEnd.count).elementsEqual(schemeEnd),
@@ -65,7 +68,8 @@ public enum Redaction {
     }
 
     private static func maskingParameters(_ bytes: [UInt8], until ends: String) -> [UInt8] {
-        var (result, rest) = ([UInt8](), bytes[...])
+        var result = [UInt8]()
+        var rest = bytes[...]
         while let byte = rest.popFirst() {
             result.append(byte)
             guard "?&;".utf8.contains(byte) else { continue }

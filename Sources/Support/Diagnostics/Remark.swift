@@ -37,7 +37,11 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
         public var description: String { position ?? source }
     }
 
-    public init(_ level: Level, at place: Place? = nil, _ text: String) { (self.level, self.place, self.text) = (level, place, text) }
+    public init(_ level: Level, at place: Place? = nil, _ text: String) {
+        self.level = level
+        self.place = place
+        self.text = text
+    }
 
     public var description: String {
         guard let place else { return text }

@@ -4,7 +4,11 @@ public struct DocumentNode: Sendable {
     public let tag: Tag
     public let place: TextPlace
 
-    public init(content: Content, place: TextPlace, tag: Tag = .plain) { (self.content, self.place, self.tag) = (content, place, tag) }
+    public init(content: Content, place: TextPlace, tag: Tag = .plain) {
+        self.content = content
+        self.place = place
+        self.tag = tag
+    }
 
     public enum Tag: Equatable, Sendable {
         /// The value has no tag, or `!!str`.

@@ -82,7 +82,8 @@ import FoundationEssentials
     }
 
     private mutating func readNode(_ event: Event, depth: Int) throws(ListProblem) -> DocumentNode {
-        let (sizeBefore, bytesBefore) = (budget.used, budget.usedBytes)
+        let sizeBefore = budget.used
+        let bytesBefore = budget.usedBytes
         let node: DocumentNode
         let anchor: String?
         switch event {
@@ -232,7 +233,9 @@ extension YAMLReader {
     /// The position of a forbidden character. libyaml reports only its byte offset, because it decodes far ahead of what it parses.
     private var placeOfBadByte: TextPlace {
         let before: [UInt8] = unsafe Array(input.prefix(parser.pointee.problem_offset))
-        var (line, column, former): (UInt32, UInt32, UInt8) = (1, 1, 0)
+        var line: UInt32 = 1
+        var column: UInt32 = 1
+        var former: UInt8 = 0
         for byte in before {
             let isBreak: Bool = byte == 0x0A || byte == 0x0D
             if isBreak, (former, byte) != (0x0D, 0x0A) { line += 1 }

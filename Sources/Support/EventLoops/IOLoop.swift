@@ -150,7 +150,8 @@ public final class IOLoop {
         // After SIGSTOP and SIGCONT, `epoll_wait` fails with EINTR. Poll again to collect the events that arrived meanwhile.
         let wasInterrupted = count < 0
         if wasInterrupted { count = unsafe quorum_poll_wait(poll, &ready, 0) }
-        let (after, wanted) = (now, Int64(timeout) * MonotonicClock.millisecond)
+        let after = now
+        let wanted = Int64(timeout) * MonotonicClock.millisecond
         // Events count as new only if the loop has slept while waiting for them. A wait that was shorter than the previous iteration may
         // just be a slow system call, and its events may have been ready since that iteration began.
         let hasSlept = timeout != 0 && after - before > max(MonotonicClock.millisecond, before - wokeAt)
@@ -175,7 +176,10 @@ public final class IOLoop {
     /// Drops all handlers and timers, to break their reference cycles with the loop.
     public func removeAll() {
         while let timer = timers.first { cancel(timer) }
-        withExtendedLifetime((watches, deferred)) { (watches, deferred) = ([], []) }
+        withExtendedLifetime((watches, deferred)) {
+            watches = []
+            deferred = []
+        }
     }
 
     private func dispatch(_ count: Int) {

@@ -25,7 +25,8 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
     public init(
         name: String, makeState: @escaping @Sendable (IOLoop) -> State, shutDown: @escaping @Sendable (State) -> Void
     ) throws(SystemError) {
-        let (poll, wakeup) = (quorum_poll_open(), quorum_wakeup_open())
+        let poll = quorum_poll_open()
+        let wakeup = quorum_wakeup_open()
         // Register the wakeup descriptor with the epoll user data `.max`, which matches no handler. Its event only has to end the wait.
         guard poll >= 0, wakeup >= 0, quorum_poll_set(poll, wakeup, 1, IOLoop.Events.read.rawValue, 1, .max) == 0 else {
             let error = SystemError(errno)

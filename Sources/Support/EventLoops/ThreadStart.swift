@@ -7,7 +7,10 @@ final class ThreadStart {
     private let name: String
     private let body: @Sendable () -> Void
 
-    private init(name: String, body: @escaping @Sendable () -> Void) { (self.name, self.body) = (name, body) }
+    private init(name: String, body: @escaping @Sendable () -> Void) {
+        self.name = name
+        self.body = body
+    }
 
     static func run(named name: String, _ body: @escaping @Sendable () -> Void) throws(SystemError) {
         let start = unsafe Unmanaged.passRetained(ThreadStart(name: name, body: body))

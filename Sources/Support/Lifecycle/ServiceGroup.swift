@@ -86,7 +86,8 @@ public struct ServiceGroup: Sendable {
     /// Waits until all services have returned, and stops or cancels them after a shutdown request or a failure. Returns the first error.
     private func supervise(_ tasks: inout TaskGroup<Event?>, _ requests: [ShutdownRequest]) async -> (any Error)? {
         var running: [Int] = Array(services.indices)
-        var (isStopping, isLate): (Bool, Bool) = (false, false)
+        var isStopping: Bool = false
+        var isLate: Bool = false
         var firstError: (any Error)?
         while let last: Int = running.last {
             if isStopping, !tasks.isCancelled { requests[last].make(afterFailure: firstError != nil) }

@@ -9,10 +9,14 @@ public struct ProtobufReader {
     private var depth: Int = 0
     private static let maximumDepth: Int = 100
 
-    init(_ input: [UInt8]) { (self.input, end) = (input, input.count) }
+    init(_ input: [UInt8]) {
+        self.input = input
+        end = input.count
+    }
 
     public mutating func uint64() throws(MalformedProtobuf) -> UInt64 {
-        var (value, shift): (UInt64, UInt64) = (0, 0)
+        var value: UInt64 = 0
+        var shift: UInt64 = 0
         while shift < 64 {
             guard position < end else { throw .truncated }
             let byte = input[position]
@@ -63,7 +67,8 @@ public struct ProtobufReader {
     mutating func fields(into message: inout some ProtobufMessage) throws(MalformedProtobuf) {
         try descend()
         while position < end {
-            let (start, tag) = (position, try tag())
+            let start = position
+            let tag = try tag()
             if try message.read(tag: tag, from: &self) { continue }
             try skip(tag)
             message.unknownFields += input[start..<position]
@@ -99,8 +104,10 @@ public struct ProtobufReader {
 
     /// Limits reading to the next length-delimited field. Returns the previous `end`, which the caller must restore.
     @usableFromInline mutating func enter() throws(MalformedProtobuf) -> Int {
-        let (range, outer) = (try take(try uint64()), end)
-        (position, end) = (range.lowerBound, range.upperBound)
+        let range = try take(try uint64())
+        let outer = end
+        position = range.lowerBound
+        end = range.upperBound
         return outer
     }
 

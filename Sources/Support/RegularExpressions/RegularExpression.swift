@@ -60,7 +60,9 @@ import CRE2
     /// Respells `(?<name>` as `(?P<name>`, because RE2 before 2023 knows only the latter.
     private static func withPythonGroupNames(_ pattern: String) -> [UInt8] {
         // Escapes and character classes are copied whole, because a parenthesis in them opens no group.
-        var (result, rest, isInClass) = ([UInt8](), Array(pattern.utf8)[...], false)
+        var result = [UInt8]()
+        var rest = Array(pattern.utf8)[...]
+        var isInClass = false
         func length(through end: String) -> Int? { rest.firstRange(of: end.utf8).map { $0.upperBound - rest.startIndex } }
         while !rest.isEmpty {
             var count = 1
@@ -70,7 +72,8 @@ import CRE2
                 if rest.starts(with: "[:".utf8), rest.prefix("[:^xdigit:]".count).contains(":]".utf8) { count = length(through: ":]") ?? 1 }
                 isInClass = !rest.starts(with: "]".utf8)
             } else if let opening = ["[^]", "[]", "["].first(where: { rest.starts(with: $0.utf8) }) {
-                (count, isInClass) = (opening.count, true)
+                count = opening.count
+                isInClass = true
             } else if rest.starts(with: "(?<".utf8) {
                 result += "(?P".utf8
                 rest = rest.dropFirst(2)

@@ -9,7 +9,8 @@ public struct RegularExpressionMatch: Sendable {
     /// A name is as long as possible, so `$1x` means `${1x}`. An unknown group is empty, and a `$` without a name stays.
     public func expand(_ template: [UInt8]) -> [UInt8] {
         let dollar = UInt8(ascii: "$")
-        var (result, rest) = ([UInt8](), template[...])
+        var result = [UInt8]()
+        var rest = template[...]
         while let byte = rest.popFirst() {
             if byte == dollar, let name = Self.takeName(&rest) {
                 result += group(name) ?? []

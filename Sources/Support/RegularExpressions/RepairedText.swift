@@ -13,7 +13,9 @@ public struct RepairedText {
             bytes = original
             return
         }
-        var (repaired, copied, offset) = ([UInt8](), 0, 0)
+        var repaired = [UInt8]()
+        var copied = 0
+        var offset = 0
         while offset < original.count {
             if let length = Self.scalarLength(in: original, at: offset) {
                 offset += length
@@ -31,7 +33,8 @@ public struct RepairedText {
     /// Converts an offset in `bytes` to the offset in the original input.
     func originalOffset(_ wanted: Int) -> Int {
         guard bytes.count != original.count else { return wanted }
-        var (offset, repaired) = (0, 0)
+        var offset = 0
+        var repaired = 0
         while repaired < wanted {
             let length = Self.scalarLength(in: original, at: offset)
             offset += length ?? 1
@@ -43,7 +46,8 @@ public struct RepairedText {
     /// The length of the UTF-8 sequence at `offset`; nil if no valid sequence begins there.
     private static func scalarLength(in bytes: [UInt8], at offset: Int) -> Int? {
         if bytes[offset] < 0x80 { return 1 }
-        var (parser, rest) = (UTF8.ForwardParser(), bytes[offset...].makeIterator())
+        var parser = UTF8.ForwardParser()
+        var rest = bytes[offset...].makeIterator()
         guard case .valid(let scalar) = parser.parseScalar(from: &rest) else { return nil }
         return scalar.count
     }

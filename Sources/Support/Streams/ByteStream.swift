@@ -91,7 +91,9 @@ public final class ByteStream {
     ///
     /// - Parameter readBytes: the size of one read. After the process has stalled, only one read is guaranteed before overdue timers fire.
     public init(_ socket: Socket, on loop: IOLoop, security: Security, readBytes: Int) {
-        (self.socket, self.loop, self.readBytes) = (socket, loop, readBytes)
+        self.socket = socket
+        self.loop = loop
+        self.readBytes = readBytes
         switch security {
         case .plaintext: break
         case .accepting(let context, let reply): layer = .awaitingFirstByte(context, plaintextReply: reply)
@@ -150,7 +152,9 @@ public final class ByteStream {
         if output == .open { output = .ending }
         while canWrite { write() }
         socket.close(on: loop)
-        (layer, queue, outgoing) = (.discarding, SendQueue(), [])
+        layer = .discarding
+        queue = SendQueue()
+        outgoing = []
         // Release the handler only after the assignment, because the objects that it captures may call the stream when they are freed.
         withExtendedLifetime(onEvent) { onEvent = nil }
     }
@@ -240,7 +244,10 @@ public final class ByteStream {
         case .tls(let session): data = decrypt(input, with: session)
         case .awaitingFirstByte(let context, _) where input.first == ByteStream.handshakeRecord: data = startTLS(context, input: input)
         case .awaitingFirstByte(_, let reply):
-            (layer, queue, outgoing, output) = (.discarding, SendQueue(), reply[...], .announced)
+            layer = .discarding
+            queue = SendQueue()
+            outgoing = reply[...]
+            output = .announced
             onEvent?(.plaintextRefused)
             return
         case .discarding: return
@@ -276,7 +283,8 @@ public final class ByteStream {
 
     /// Records a TLS failure and drops the queue, so that no further data follows the TLS alert.
     private func fail(_ error: TLSError) {
-        (failure, queue) = (.tls(error), SendQueue())
+        failure = .tls(error)
+        queue = SendQueue()
         if output == .open || output == .ending { output = .announced }
     }
 
@@ -292,11 +300,15 @@ public final class ByteStream {
             }
             if count >= 0 {
                 // Use a new empty array once all is written, because an empty slice would keep the whole response in memory.
-                (outgoing, hasSent) = (count == outgoing.count ? [] : outgoing.dropFirst(count), true)
+                outgoing = count == outgoing.count ? [] : outgoing.dropFirst(count)
+                hasSent = true
             } else if code == EAGAIN {
                 ready.remove(.write)
             } else if code != EINTR {
-                (queue, outgoing, output, hasSent) = (SendQueue(), [], .broken(SystemError(code)), false)
+                queue = SendQueue()
+                outgoing = []
+                output = .broken(SystemError(code))
+                hasSent = false
                 ready.insert(.read)
             }
         }
@@ -308,7 +320,8 @@ public final class ByteStream {
             outgoing = session?.takeOutput()[...] ?? piece
         } else if output == .ending, let session, session.isEstablished {
             session.shutDown()
-            (outgoing, output) = (session.takeOutput()[...], .announced)
+            outgoing = session.takeOutput()[...]
+            output = .announced
         } else {
             shutdown(socket.descriptor, Int32(SHUT_WR))
             output = .ended

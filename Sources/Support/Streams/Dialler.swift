@@ -47,7 +47,10 @@ public final class Dialler {
         to addresses: [SocketAddress], timeout: Duration, on loop: IOLoop, prepare: @escaping (Socket) -> Void = { _ in },
         completion: @escaping (Result<Socket, Failure>) -> Void
     ) {
-        (self.loop, self.prepare, self.completion, untried) = (loop, prepare, completion, Dialler.ordered(addresses)[...])
+        self.loop = loop
+        self.prepare = prepare
+        self.completion = completion
+        untried = Dialler.ordered(addresses)[...]
         loop.later { [self] in
             guard self.completion != nil else { return }
             deadline = loop.schedule(after: timeout) { self.finish(.failure(Failure([SystemError(ETIMEDOUT)]))) }
@@ -60,11 +63,13 @@ public final class Dialler {
         loop.cancel(nextAttempt)
         loop.cancel(deadline)
         for socket in attempts { socket.close(on: loop) }
-        (completion, attempts) = (nil, [])
+        completion = nil
+        attempts = []
     }
 
     static func ordered(_ addresses: [SocketAddress]) -> [SocketAddress] {
-        let (v6, v4) = (addresses.filter(\.isIPv6), addresses.filter { !$0.isIPv6 })
+        let v6 = addresses.filter(\.isIPv6)
+        let v4 = addresses.filter { !$0.isIPv6 }
         return zip(v6, v4).flatMap { [$0, $1] } + v6.dropFirst(v4.count) + v4.dropFirst(v6.count)
     }
 

@@ -37,7 +37,9 @@ public final class Listener {
         guard listen(socket.descriptor, Int32(clamping: backlog)) == 0 else { throw SystemError(errno) }
         self.address = socket.localAddress ?? address
         self.use = use
-        (self.loop, self.onShortage, self.onAccept) = (loop, onShortage, onAccept)
+        self.loop = loop
+        self.onShortage = onShortage
+        self.onAccept = onAccept
         try watch()
     }
 
@@ -64,8 +66,12 @@ public final class Listener {
     private func accept() {
         for attempt in 0..<Listener.acceptsPerTurn {
             guard hasRoom else { return attempt == 0 ? rest() : () }
-            var (accepted, code): (Int32, Int32) = (-1, 0)
-            let remote = unsafe SocketAddress.written { (accepted, code) = (unsafe quorum_accept(socket.descriptor, $0), errno) }
+            var accepted: Int32 = -1
+            var code: Int32 = 0
+            let remote = unsafe SocketAddress.written {
+                accepted = unsafe quorum_accept(socket.descriptor, $0)
+                code = errno
+            }
             guard accepted >= 0 else {
                 // Pause only if the first attempt fails, because only then is a client known to wait. `accept` also fails with EMFILE when
                 // no client waits.

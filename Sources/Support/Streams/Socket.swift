@@ -50,7 +50,8 @@ public final class Socket {
     }
 
     func value(of option: Int32, of level: Int32) throws(SystemError) -> Int32 {
-        var (value, length): (Int32, socklen_t) = (0, socklen_t(MemoryLayout<Int32>.size))
+        var value: Int32 = 0
+        var length: socklen_t = socklen_t(MemoryLayout<Int32>.size)
         guard unsafe getsockopt(descriptor, level, option, &value, &length) == 0 else { throw SystemError(errno) }
         return value
     }

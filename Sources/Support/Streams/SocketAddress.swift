@@ -17,7 +17,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// Parses an IP address such as `127.0.0.1` or `::1`. Returns nil for any other text, such as a host name, and for an invalid port.
     public init?(ip: String, port: Int) {
-        var (v4, v6): (UInt32, [UInt8]) = (0, Array(repeating: 0, count: 16))
+        var v4: UInt32 = 0
+        var v6: [UInt8] = Array(repeating: 0, count: 16)
         guard (0...65_535).contains(port), !ip.utf8.contains(0) else { return nil }
         if unsafe inet_pton(AF_INET, ip, &v4) == 1 {
             host = .v4(v4)
@@ -32,7 +33,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// Creates the address of a Unix socket. Returns nil if the path is longer than 107 bytes.
     public init?(socketPath: String) {
         guard socketPath.utf8.count <= Self.longestPath else { return nil }
-        (host, port) = (.path(Array(socketPath.utf8)), 0)
+        host = .path(Array(socketPath.utf8))
+        port = 0
     }
 
     /// Reads a complete `sockaddr` of any family. Returns nil unless it holds an IP address.
@@ -40,11 +42,13 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         switch Int32(unsafe raw.load(as: sa_family_t.self)) {
         case AF_INET:
             let address = unsafe raw.load(as: sockaddr_in.self)
-            (host, port) = (.v4(address.sin_addr.s_addr), Int(address.sin_port.bigEndian))
+            host = .v4(address.sin_addr.s_addr)
+            port = Int(address.sin_port.bigEndian)
         case AF_INET6:
             let address = unsafe raw.load(as: sockaddr_in6.self)
             let bytes = unsafe withUnsafeBytes(of: address.sin6_addr) { unsafe Array($0) }
-            (host, port) = (.v6(bytes, scope: address.sin6_scope_id), Int(address.sin6_port.bigEndian))
+            host = .v6(bytes, scope: address.sin6_scope_id)
+            port = Int(address.sin6_port.bigEndian)
         default: return nil
         }
     }
@@ -96,15 +100,20 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
                 unsafe call(UnsafeRawPointer($0).assumingMemoryBound(to: sockaddr.self), socklen_t(length))
             }
         }
-        let (family, port) = (sa_family_t(family), UInt16(clamping: port).bigEndian)
+        let family = sa_family_t(family)
+        let port = UInt16(clamping: port).bigEndian
         switch host {
         case .v4(let address):
             var raw = sockaddr_in()
-            (raw.sin_family, raw.sin_port, raw.sin_addr.s_addr) = (family, port, address)
+            raw.sin_family = family
+            raw.sin_port = port
+            raw.sin_addr.s_addr = address
             return lend(raw)
         case .v6(let bytes, let scope):
             var raw = sockaddr_in6()
-            (raw.sin6_family, raw.sin6_port, raw.sin6_scope_id) = (family, port, scope)
+            raw.sin6_family = family
+            raw.sin6_port = port
+            raw.sin6_scope_id = scope
             unsafe withUnsafeMutableBytes(of: &raw.sin6_addr) { unsafe $0.copyBytes(from: bytes) }
             return lend(raw)
         case .path(let bytes):

@@ -70,7 +70,9 @@ import CTLS
     private func checkHandshake() throws(TLSSettingsError) {
         for version in [TLSVersion.tls13, .tls12] {
             var settings: TLSSettings = TLSSettings(role: .client)
-            (settings.minimumVersion, settings.maximumVersion, settings.peerCertificates) = (.tls10, version, .none)
+            settings.minimumVersion = .tls10
+            settings.maximumVersion = version
+            settings.peerCertificates = .none
             if showsCertificate(to: try TLSContext(settings)) { return }
         }
         throw .refused("its key fits no handshake with these TLS settings; allowed: RSA, ECDSA with P-256, P-384 or P-521, and Ed25519")
@@ -78,7 +80,8 @@ import CTLS
 
     private func showsCertificate(to context: TLSContext) -> Bool {
         do throws(TLSError) {
-            let (client, server): (TLSSession, TLSSession) = (try TLSSession(context), try TLSSession(self))
+            let client: TLSSession = try TLSSession(context)
+            let server: TLSSession = try TLSSession(self)
             var plain: [UInt8] = []
             try client.decrypt([], into: &plain)
             // The server may ask for a second hello, with another curve.

@@ -66,13 +66,19 @@ import CRequestParser
             case QUORUM_REQUEST_MORE:
                 if step.used == 0 { return unparsed.count < room ? .incomplete : refuse(400) }
             case QUORUM_REQUEST_HEAD:
-                (hasHead, isHTTP10) = (true, step.is_http_1_0)
+                hasHead = true
+                isHTTP10 = step.is_http_1_0
                 // Close the connection after `Upgrade` or `CONNECT`, because the following bytes may be in another protocol.
                 request.keepsAlive = step.keeps_alive && request.fields["upgrade"].isEmpty && request.method != "CONNECT"
                 if let status = framingRefusal(isChunked: step.is_chunked) { return refuse(status) }
                 awaitsContinue = !isHTTP10 && request.fields["expect"].contains { $0.lowercased() == "100-continue" }
             case QUORUM_REQUEST_END:
-                defer { (request, headBytes, hasHead, awaitsContinue) = (IncomingRequest(), 0, false, false) }
+                defer {
+                    request = IncomingRequest()
+                    headBytes = 0
+                    hasHead = false
+                    awaitsContinue = false
+                }
                 return .request(request)
             default: return refuse(400)
             }
@@ -104,7 +110,8 @@ import CRequestParser
     /// Returns the error status if the body's framing is invalid or its length too large. Beast takes an unknown coding for "no body", and
     /// would read the body as the next request. Source: RFC 9112, §6.1 and §6.3.
     private func framingRefusal(isChunked: Bool) -> Int? {
-        let (codings, lengths) = (request.fields["transfer-encoding"], request.fields["content-length"])
+        let codings = request.fields["transfer-encoding"]
+        let lengths = request.fields["content-length"]
         guard codings.count + lengths.count <= 1 else { return 400 }
         // Require Beast's `isChunked` too. `lowercased` turns the Unicode Kelvin sign into `k`, so the comparison alone would accept a
         // spelling of "chunked" that Beast does not recognise.
@@ -114,7 +121,9 @@ import CRequestParser
     }
 
     private func refuse(_ status: Int) -> Outcome {
-        (refusal, request, unparsed) = (status, IncomingRequest(), [])
+        refusal = status
+        request = IncomingRequest()
+        unparsed = []
         return .refused(status: status)
     }
 }

@@ -43,7 +43,10 @@ final class WebConnection {
 
     init(_ socket: Socket, number: Number, on loop: IOLoop, tls: ServerTLS?, limits: WebLimits, onEvent: @escaping (Event) -> Void) {
         let host = socket.remoteAddress?.ip ?? ""
-        (self.number, self.host, self.tls, self.onEvent) = (number, host, tls, onEvent)
+        self.number = number
+        self.host = host
+        self.tls = tls
+        self.onEvent = onEvent
         remote = socket.remoteAddress.map { "\(host):\($0.port)" } ?? "unix"
         state = ConnectionState(limits: ConnectionState.Limits(limits), now: MonotonicClock.now)
         reader = RequestReader(limits: limits)

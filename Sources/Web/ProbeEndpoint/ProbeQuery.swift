@@ -18,7 +18,10 @@ package struct ProbeQuery: Sendable {
         package let status: Int
         package let text: String
 
-        package init(status: Int, text: String) { (self.status, self.text) = (status, text) }
+        package init(status: Int, text: String) {
+            self.status = status
+            self.text = text
+        }
     }
 
     private static let timeoutHeader = "X-Prometheus-Scrape-Timeout-Seconds"
@@ -51,7 +54,8 @@ package struct ProbeQuery: Sendable {
         } catch {
             // A target that cannot be replicated, such as a URL with a password, can still be probed.
             var target = Target(name: "", address: address)
-            (target.module, target.hostname) = (module, hostname)
+            target.module = module
+            target.hostname = hostname
             return target
         }
     }

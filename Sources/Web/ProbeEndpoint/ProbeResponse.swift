@@ -13,7 +13,10 @@ package struct ProbeResponse: Sendable {
     var timeout: Duration?
 
     package init(isUp: Bool, isVerdict: Bool, result: ProbeResult?, timeout: Duration? = nil) {
-        (self.isUp, self.isVerdict, self.result, self.timeout) = (isUp, isVerdict, result, timeout)
+        self.isUp = isUp
+        self.isVerdict = isVerdict
+        self.result = result
+        self.timeout = timeout
     }
 
     package func rendered(for request: WebRequest) -> WebResponse {

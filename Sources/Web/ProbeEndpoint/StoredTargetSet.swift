@@ -18,7 +18,8 @@ package struct StoredTargetSet: Sendable {
         do {
             let saved: SavedState = try SavedState(clusterName: "", memberName: "", stored: stored)
             guard saved.view.targetSet.hasNamedProbers else { return nil }
-            (targetSet, lastIndex) = (saved.view.targetSet, saved.position.index)
+            targetSet = saved.view.targetSet
+            lastIndex = saved.position.index
         } catch {
             // Either the store is new, or it has a bad entry, which the replica reports when it applies that entry.
             return nil

@@ -32,7 +32,8 @@ package final class VerdictIndex: Sendable {
             return wanted
         }
         var checked: Target = wanted
-        (checked.labels, checked.source) = (imported.checkLabels, imported.source)
+        checked.labels = imported.checkLabels
+        checked.source = imported.source
         return checked
     }
 

@@ -26,7 +26,8 @@ public struct Badge: Equatable, Sendable {
     public init?(stateOf subject: Subject, in document: PublicDocument) {
         let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
         guard let state = PublicDocument.State.allCases.first(where: targets.map(\.state).contains) else { return nil }
-        (title, value) = (targets[0].title, state.rawValue)
+        title = targets[0].title
+        value = state.rawValue
         colour =
             switch state {
             case .down: "#c62828"
@@ -46,20 +47,23 @@ public struct Badge: Equatable, Sendable {
         guard let first = targets.first else { return nil }
         title = first.title
         guard !document.isStale, let ratio = targets.compactMap({ $0.uptime[period] }).min() else {
-            (value, colour) = ("unknown", Self.grey)
+            value = "unknown"
+            colour = Self.grey
             return
         }
         // Round down, so that a period with downtime never shows 100%.
         let hundredths: Int = ratio >= 1 ? 10_000 : min(9_999, Int(max(0, ratio) * 10_000 + 1e-9))
         let covered: Int = targets.map(\.coveredDays).max() ?? 0
         let time: String = covered <= 1 ? "today" : covered < days ? "in \(covered)d" : "in \(period)"
-        (value, colour) = ("\(hundredths / 100).\(String(100 + hundredths % 100).dropFirst())% \(time)", "#1d5fbf")
+        value = "\(hundredths / 100).\(String(100 + hundredths % 100).dropFirst())% \(time)"
+        colour = "#1d5fbf"
     }
 
     public var svg: String {
         let scalars: String.UnicodeScalarView = title.printable.unicodeScalars
         let name: String = String(scalars.prefix(Self.maximumTitleScalars)) + (scalars.count > Self.maximumTitleScalars ? "…" : "")
-        let (left, right): (Int, Int) = (Self.width(of: name), Self.width(of: value))
+        let left: Int = Self.width(of: name)
+        let right: Int = Self.width(of: value)
         return """
             <svg xmlns="http://www.w3.org/2000/svg" width="\(left + right)" height="20" role="img">\
             <title>\(Self.escaped(name)): \(Self.escaped(value))</title>\

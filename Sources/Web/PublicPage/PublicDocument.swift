@@ -47,7 +47,11 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
             case downSeconds = "down_seconds"
         }
 
-        public init(title: String, group: String, state: State) { (self.title, self.group, self.state) = (title, group, state) }
+        public init(title: String, group: String, state: State) {
+            self.title = title
+            self.group = group
+            self.state = state
+        }
 
         /// The number of days since the target's history began, including its first day.
         var coveredDays: Int { days.drop { $0 == Day.none.rawValue }.count }
@@ -76,7 +80,10 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         public let start: Timestamp
         public let end: Timestamp
 
-        public init(start: Timestamp, end: Timestamp) { (self.start, self.end) = (start, end) }
+        public init(start: Timestamp, end: Timestamp) {
+            self.start = start
+            self.end = end
+        }
     }
 
     public struct Outage: Encodable, Equatable, Sendable {
@@ -92,7 +99,9 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         }
 
         public init(start: Timestamp, end: Timestamp?, downMilliseconds: Int64) {
-            (self.start, self.end, downSeconds) = (start, end, wholeSeconds(downMilliseconds))
+            self.start = start
+            self.end = end
+            downSeconds = wholeSeconds(downMilliseconds)
         }
     }
 
@@ -110,7 +119,11 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         }
 
         public init(text: String, title: String?, start: Timestamp, end: Timestamp?, isActive: Bool) {
-            (self.text, self.title, self.start, self.end, self.isActive) = (text, title, start, end, isActive)
+            self.text = text
+            self.title = title
+            self.start = start
+            self.end = end
+            self.isActive = isActive
         }
     }
 
@@ -129,12 +142,15 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
     ///
     /// - Parameter staleAfter: the age at which the node calls its view stale.
     public init(updatedAt: Timestamp?, isStale: Bool, staleAfter: Duration, targets: [Target]) {
-        (self.updatedAt, self.isStale) = (updatedAt, isStale)
+        self.updatedAt = updatedAt
+        self.isStale = isStale
         validSeconds = Int(staleAfter.components.seconds) + Self.secondsToReader
         self.targets = targets.map { target in
             var target: Target = target
             if isStale {
-                (target.state, target.maintenanceUntil, target.isDegraded) = (.unknown, nil, target.isDegraded.map { _ in false })
+                target.state = .unknown
+                target.maintenanceUntil = nil
+                target.isDegraded = target.isDegraded.map { _ in false }
             }
             return target
         }

@@ -5,7 +5,8 @@ extension Documents {
     package func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
         var document = TargetGridDocument()
         guard let time = view.clusterTime else { return document }
-        let (targets, overview) = (view.targetSet.targets, TargetSetOverview(view.targetSet, at: time))
+        let targets = view.targetSet.targets
+        let overview = TargetSetOverview(view.targetSet, at: time)
         let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
         let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
         let titles: TargetTitles = titleCache.titles(of: view.targetSet)

@@ -118,7 +118,9 @@ extension Documents {
         at position: Int, _ overview: TargetSetOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
         _ losses: [ProberLoss], _ dependents: [Int: [Int]] = [:]
     ) -> TargetDocument {
-        let (row, target, state) = (view.targetSet.rows[position], view.targetSet.targets[position], overview.states[position])
+        let row = view.targetSet.rows[position]
+        let target = view.targetSet.targets[position]
+        let state = overview.states[position]
         let isUp = view.targetSet.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.targetSet.maintenance(of: row.id, at: $0) }
         let failure: (since: WallTime, reason: String)? = isUp == false ? view.failure(ofTargetAt: position) : nil
@@ -141,7 +143,8 @@ extension Documents {
         }
         explainer?.explain(&item, target, id: row.id, isProbedHere: view.targetSet.isProbed(at: position, by: own.name))
         if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
-            (item.detail, item.phases) = ("too few probers: \(loss.missing)", nil)
+            item.detail = "too few probers: \(loss.missing)"
+            item.phases = nil
         }
         return item
     }
@@ -150,7 +153,8 @@ extension Documents {
     private func foldOutages(_ positions: inout [Int], _ overview: TargetSetOverview, _ view: ClusterHealthView, apart: Set<Int>)
         -> [TargetGroupDocument]
     {
-        let (targetSet, groups) = (overview.targetSet, overview.explanation)
+        let targetSet = overview.targetSet
+        let groups = overview.explanation
         guard let name = groups.first?.label.name else { return [] }
         let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down && !apart.contains($0) }) {
             position in
@@ -163,7 +167,8 @@ extension Documents {
             else { return nil }
             listed.subtract(outage.positions)
             var item = document(group, view)
-            (item.since, item.reason) = (timestamp(outage.since), outage.reasons.first)
+            item.since = timestamp(outage.since)
+            item.reason = outage.reasons.first
             if outage.positions.count < item.counts.down { item.together = outage.positions.count }
             if outage.reasons.count > 1 { item.reasons = outage.reasons }
             if let first = item.reason, let cause = explainer?.causes() {
@@ -230,7 +235,9 @@ package struct TargetsQuestion: Equatable, Sendable {
 
     /// Parses the query parameters that docs/api.md describes. Unknown parameters are ignored, as on all other routes.
     package init(_ query: [(name: String, value: String)]) throws(RequestError) {
-        var (states, labels, text): ([TargetState], [Target.Label], String) = ([], [], "")
+        var states: [TargetState] = []
+        var labels: [Target.Label] = []
+        var text: String = ""
         var takesWarnings: Bool = false
         for (name, value) in query {
             switch name {

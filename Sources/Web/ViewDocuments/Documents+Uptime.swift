@@ -9,7 +9,8 @@ extension Documents {
         listsOutages: Bool = false
     ) -> UptimeDocument? {
         guard let history = view.uptime, let time = view.clusterTime, let wall = view.wallTime else { return nil }
-        let (targetSet, ages): (TargetSet, Range<Int64>) = (view.targetSet, period.ages(at: wall))
+        let targetSet: TargetSet = view.targetSet
+        let ages: Range<Int64> = period.ages(at: wall)
         let positions = TargetSetOverview(targetSet, at: time).positions(matching: question.filter)
         let titles: TargetTitles = titleCache.titles(of: targetSet)
         let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
@@ -42,9 +43,15 @@ extension Documents {
                 if question.wantsLastDay { row.lastDay = sum.position.flatMap { LastDayDocument(ofTargetAt: $0, view) } }
                 return row
             }
-        if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
+        if question.group == nil {
+            document.targets = worst
+        } else {
+            document.group = question.group
+            document.groups = worst
+        }
         if listsOutages {
-            (document.longestOutages, document.targetsWithLostOutages) = (outages.rows { titles.all[$0] }, outages.incompleteTargets)
+            document.longestOutages = outages.rows { titles.all[$0] }
+            document.targetsWithLostOutages = outages.incompleteTargets
         }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, ages: ages)) }
         period.describe(in: &document, covered: positions.isEmpty ? nodes.map(\.totals.length).max() : covered, at: wall)
@@ -71,7 +78,10 @@ package struct UptimeOrder {
     /// The sort key. Names sort in ascending order, and uptime and latency sort worst first.
     package enum Key: String, CaseIterable { case uptime, name, latency }
 
-    package init(key: Key = .uptime, isReversed: Bool = false) { (self.key, self.isReversed) = (key, isReversed) }
+    package init(key: Key = .uptime, isReversed: Bool = false) {
+        self.key = key
+        self.isReversed = isReversed
+    }
 }
 
 /// The uptime totals of a target, group or node. The lowest uptime sorts first. An entry without data sorts just before those with 100%.
@@ -91,7 +101,8 @@ private struct Sum: Comparable {
 
     func row(isGroup: Bool) -> UptimeDocument.Row {
         var row: UptimeDocument.Row = UptimeDocument.Row(name: name, targets: isGroup ? count : nil, uptime: UptimeTotalsDocument(totals))
-        (row.title, row.latencySeconds) = (title, latency.map { $0 / .seconds(1) })
+        row.title = title
+        row.latencySeconds = latency.map { $0 / .seconds(1) }
         return row
     }
 

@@ -14,7 +14,11 @@ package struct Documents: Sendable {
     private let version: String
 
     package init(own: Membership.Member, clusterName: String, version: String, freshness: ViewFreshness, explainer: (any OwnResults)?) {
-        (self.own, self.clusterName, self.version, self.freshness, self.explainer) = (own, clusterName, version, freshness, explainer)
+        self.own = own
+        self.clusterName = clusterName
+        self.version = version
+        self.freshness = freshness
+        self.explainer = explainer
     }
 
     /// Builds the node's status: its Raft state, the members, a summary of the targets, and planned maintenance.
@@ -166,9 +170,13 @@ package struct Documents: Sendable {
         member.page = page(of: view.outage(ofMember: id))
         member.proberTrouble = row.isUp == false ? nil : view.targetSet.warnings.probers[id]?.label
         member.respondsAgain = row.respondsAgain ? true : nil
-        if id == status.id, status.role == .leader { (member.lagEntries, member.lagSeconds) = (0, 0) }
+        if id == status.id, status.role == .leader {
+            member.lagEntries = 0
+            member.lagSeconds = 0
+        }
         if let replication = status.progress[id].map({ Replication(of: id, $0, in: view) }) {
-            (member.lagEntries, member.lagSeconds) = (replication.lagEntries, replication.lag / .seconds(1))
+            member.lagEntries = replication.lagEntries
+            member.lagSeconds = replication.lag / .seconds(1)
         }
         return member
     }

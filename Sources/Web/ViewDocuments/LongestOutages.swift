@@ -15,7 +15,10 @@ struct LongestOutages {
     /// Creates an empty collection for a report's period.
     ///
     /// - Parameter ages: the period, in milliseconds before `wall`.
-    init(ages: Range<Int64>, wall: WallTime) { (self.ages, self.wall) = (ages, wall) }
+    init(ages: Range<Int64>, wall: WallTime) {
+        self.ages = ages
+        self.wall = wall
+    }
 
     /// Adds one target's outages that overlap the period. Counts the target in `incompleteTargets` if some are no longer stored.
     ///
@@ -29,15 +32,15 @@ struct LongestOutages {
         found += within.map { ($0, position) }
         guard stored.count == Outage.maximumListed else { return }
         // Compare the downtime too, because `totals.outages` does not count an outage that began before the period.
-        let (begun, down): (Int, Int64) = (
-            within.count { age(of: $0.start) <= ages.upperBound }, within.map(\.downMilliseconds).reduce(0, &+)
-        )
+        let begun: Int = within.count { age(of: $0.start) <= ages.upperBound }
+        let down: Int64 = within.map(\.downMilliseconds).reduce(0, &+)
         if totals.outages > begun || totals.down > down { incompleteTargets += 1 }
     }
 
     /// The report's rows, longest outage first. Targets that were down together for one reason share a row.
     func rows(title: (_ position: Int) -> String) -> [UptimeDocument.Outage] {
-        var (left, rows): ([(outage: Outage, position: Int)], [UptimeDocument.Outage]) = (found, [])
+        var left: [(outage: Outage, position: Int)] = found
+        var rows: [UptimeDocument.Outage] = []
         while rows.count < Self.maximumRows, let longest = left.max(by: { $0.outage.downMilliseconds < $1.outage.downMilliseconds })?.outage
         {
             let titles: [String] = Set(left.filter { isTogether($0.outage, with: longest) }.map(\.position)).map(title).sorted()

@@ -51,9 +51,9 @@ package struct PublicSelection {
         let overview: TargetSetOverview = TargetSetOverview(targetSet, at: time)
         let plans: [MaintenancePlan] = targetSet.schedule.upcoming
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
-            let (id, own, state): (TargetID, Target, TargetState) = (
-                targetSet.rows[position].id, targetSet.targets[position], overview.states[position]
-            )
+            let id: TargetID = targetSet.rows[position].id
+            let own: Target = targetSet.targets[position]
+            let state: TargetState = overview.states[position]
             var target: PublicDocument.Target = PublicDocument.Target(title: title.text, group: group.text, state: Self.state(state))
             target.key = own.label("quorum_key").flatMap { $0.isEmpty ? nil : Redaction.text($0) }
             if showsDegraded {

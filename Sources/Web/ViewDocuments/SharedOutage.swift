@@ -33,7 +33,8 @@ struct SharedOutage {
     private static func aroundMedian(_ positions: [Int], _ targetSet: TargetSet) -> [Int] {
         let sorted = positions.sorted { targetSet.rows[$0].since < targetSet.rows[$1].since }
         let middle = sorted[sorted.count / 2]
-        let (median, spread) = (targetSet.rows[middle].since.milliseconds, targetSet.targets[middle].intervalMilliseconds)
+        let median = targetSet.rows[middle].since.milliseconds
+        let spread = targetSet.targets[middle].intervalMilliseconds
         return sorted.filter { position in
             let time = targetSet.rows[position].since.milliseconds
             let allowed = max(spreadMilliseconds, spread, targetSet.targets[position].intervalMilliseconds)

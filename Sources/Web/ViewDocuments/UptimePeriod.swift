@@ -34,7 +34,8 @@ package enum UptimePeriod {
         switch self {
         case .last(let window): return 0..<window.milliseconds
         case .days(let days):
-            let (now, day): (Timestamp, Int64) = (Timestamp(milliseconds: max(0, wall.milliseconds)), ReportDays.dayMilliseconds)
+            let now: Timestamp = Timestamp(milliseconds: max(0, wall.milliseconds))
+            let day: Int64 = ReportDays.dayMilliseconds
             // Limit the period to the recent UTC days for which the history of every target is exact.
             let kept: Int64 = now.milliseconds % day + UptimeWindow.quarter.milliseconds - day
             let youngest: Int64 = now.milliseconds - days.lastDay(now: now).milliseconds - day
@@ -50,12 +51,16 @@ package enum UptimePeriod {
         switch self {
         case .last(let window):
             // The history is kept in steps and may fall slightly short, so 95% counts as the whole period.
-            (document.window, length, whole) = (window.rawValue, window.milliseconds, window.milliseconds * 95 / 100)
+            document.window = window.rawValue
+            length = window.milliseconds
+            whole = window.milliseconds * 95 / 100
         case .days(let days):
             let last: Timestamp = days.lastDay(now: Timestamp(milliseconds: wall.milliseconds))
             length = last.milliseconds - days.start.milliseconds + ReportDays.dayMilliseconds
-            (document.window, whole) = ("\(length / ReportDays.dayMilliseconds)d", length)
-            (document.from, document.to) = (days.start.date, last.date)
+            document.window = "\(length / ReportDays.dayMilliseconds)d"
+            whole = length
+            document.from = days.start.date
+            document.to = last.date
         }
         document.periodSeconds = Double(length) / 1_000
         if let covered, covered < whole { document.coveredSeconds = Double(covered) / 1_000 }

@@ -14,7 +14,9 @@ package struct ViewFreshness: Sendable {
     ///   - staleAfter: the age beyond which a view is no longer shown as the present.
     ///   - startTimeout: how long a start may take until the node knows a leader.
     package init(startedAt: Moment, staleAfter: Duration, startTimeout: Duration) {
-        (self.startedAt, self.staleAfter, self.startTimeout) = (startedAt, staleAfter, startTimeout)
+        self.startedAt = startedAt
+        self.staleAfter = staleAfter
+        self.startTimeout = startTimeout
     }
 
     /// Whether the node has not caught up with a leader yet, and is still within the time allowed for a start.

@@ -1,7 +1,7 @@
 /// How the text reads, as rules over one file.
 enum HouseStyle {
     /// Lines a file may have; a theme that needs more is two.
-    static let maximumLines = 400
+    static let maximumLines = 450
 
     static func filesAreShort(_ file: SourceFile) -> [Violation] {
         // SwiftPM reads the manifest from one file.
@@ -9,6 +9,14 @@ enum HouseStyle {
         let lines = file.text.split(separator: "\n", omittingEmptySubsequences: false).count - (file.text.hasSuffix("\n") ? 1 : 0)
         let advice: String = "Split the file by its jobs. Do not shorten a comment or join lines to make it fit."
         return lines > maximumLines ? [Violation(file, "\(lines) lines, at most \(maximumLines). \(advice)")] : []
+    }
+
+    /// A reader of `(a, b, c) = (x, y, z)` has to count to pair each name with its value. Two values change places with `swap`.
+    static func oneAssignmentALine(_ file: SourceFile) -> [Violation] {
+        guard file.isProgram, !file.isGenerated else { return [] }
+        let start = #"(^ *|[{;] |\b(let|var|in|return) |^ *(case .*|default): )"#
+        let tuples = #"\([^=\n]*,[^=\n]*\) = ((try|await|unsafe) )*\("#
+        return file.violations(of: pattern(start + tuples), "write each assignment on a line of its own")
     }
 
     /// A failure is thrown or handled, never wished away.

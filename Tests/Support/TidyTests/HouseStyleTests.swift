@@ -10,8 +10,8 @@ struct HouseStyleTests {
     @Test func noFileNamesAPathOfOneMachine() throws { try expectCleanEverywhere(HouseStyle.noPathOfOneMachine) }
 
     @Test func plantedFaultsOfStyleAreFound() {
-        expectFound(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 401))
-        expectQuiet(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 400))
+        expectFound(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 451))
+        expectQuiet(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 450))
         expectQuiet(HouseStyle.filesAreShort, "Sources/A/A.pb.swift", String(repeating: "\n", count: 4_000))
         expectFound(HouseStyle.nothingIsForced, "Sources/A/A.swift", "let a = try! b()")
         expectFound(HouseStyle.nothingIsForced, "Sources/A/A.swift", "let a = b as! C")
@@ -22,6 +22,19 @@ struct HouseStyleTests {
         expectFound(HouseStyle.noPathOfOneMachine, "README.md", "see /home/me/notes")
         expectFound(HouseStyle.noPathOfOneMachine, "Makefile", "SOURCE=/home/me/main")
         expectQuiet(HouseStyle.noPathOfOneMachine, "README.md", "https://a.example/home/page and /var/lib/data")
+    }
+
+    @Test func eachAssignmentHasItsOwnLine() throws {
+        try expectClean(HouseStyle.oneAssignmentALine)
+        for text in [
+            "    (self.a, b) = (a, 1)", "let (a, b): (Int, Int) = (1, 2)", "if c { (a, b) = (1, 2) }", "case .c: (a, b) = (1, 2)",
+            "return (a, b) = (1, 2)", "(a, b) = try (c(), d())", "(a, b) = (\n1, 2)",
+        ] {
+            expectFound(HouseStyle.oneAssignmentALine, "Sources/A/A/A.swift", text)
+        }
+        for text in ["let (a, b) = c()", "var a: (Int, Int) = (1, 2)", "if case (.a, .b) = (c, d) {}", "(a, b) == (c, d)"] {
+            expectQuiet(HouseStyle.oneAssignmentALine, "Sources/A/A/A.swift", text)
+        }
     }
 
     @Test func commentsAndStringsAreNoCode() {

@@ -16,7 +16,8 @@ extension AdminRoutes {
             AlertmanagerClient(url: $0, settings: alerts.settings, timeout: .seconds(4))
         }
         let before: [Inspection] = await clients.each { await $0.inspect(sender, targets: []) }
-        let (alert, postedAt): (Alert, ContinuousClock.Instant) = (sender.test(at: SystemClock.wall()), .now)
+        let alert: Alert = sender.test(at: SystemClock.wall())
+        let postedAt: ContinuousClock.Instant = .now
         var document: AlertingDocument = alerts.board.document
         for (position, found) in await clients.each({ await Self.test(&$0, with: alert, of: sender) }).enumerated() {
             let standing: AlertingDocument.Alertmanager = document.alertmanagers[position]
@@ -69,7 +70,8 @@ extension AdminRoutes {
         }
         do {
             let test: ListedAlert? = try await client.alerts(of: sender, named: [.test]).first { $0.alert.labels == alert.labels }
-            (result.testReceivers, result.isTestSuppressed) = (test?.receivers, test?.isSuppressed)
+            result.testReceivers = test?.receivers
+            result.isTestSuppressed = test?.isSuppressed
             if test == nil { result.error = "it does not list the alert that it has accepted" }
             result.heartbeatReceivers = try await client.alerts(of: sender, named: [.heartbeat]).first?.receivers
         } catch {

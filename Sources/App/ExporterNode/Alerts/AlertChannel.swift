@@ -18,7 +18,8 @@ final class AlertChannel: Sendable {
     private static let tick: Duration = .milliseconds(200)
 
     init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox?, logger: Logger) {
-        (reloadsOnReturn, self.logger) = (settings.reloadsOnReturn, logger)
+        reloadsOnReturn = settings.reloadsOnReturn
+        self.logger = logger
         self.inbox = inbox
         self.board = board
         clients = settings.alertmanagers.map { AlertmanagerClient(url: $0, settings: settings, timeout: DeliveryRequest.timeout) }

@@ -28,8 +28,12 @@ struct AlertService: Service {
     init?(_ configuration: NodeConfiguration, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
         let settings: NodeConfiguration.Alerts = configuration.alerts
         guard !settings.alertmanagers.isEmpty else { return nil }
-        (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
-        (self.watcher, leadershipCheckBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
+        self.settings = settings
+        self.driver = driver
+        self.documents = documents
+        self.logger = logger
+        self.watcher = watcher
+        leadershipCheckBudget = max(.seconds(2), configuration.raft.electionTimeout)
         prefersStoredHost = configuration.web.prefersStoredHost
         container = configuration.setup.container
         board = DeliveryBoard(urls: settings.alertmanagers)
@@ -91,7 +95,9 @@ struct AlertService: Service {
         var sender: AlertSender = AlertSender(
             clusterName: documents.clusterName, clusterID: membership.clusterID.description, member: documents.own.name,
             url: driver.snapshot.status.ownURL(configured: documents.own.webURL, prefersStoredHost: prefersStoredHost))
-        (sender.hold, sender.labels, sender.alertmanagers) = (settings.hold, settings.labels, settings.alertmanagers)
+        sender.hold = settings.hold
+        sender.labels = settings.labels
+        sender.alertmanagers = settings.alertmanagers
         sender.sendsWarnings = settings.sendsWarnings
         sender.container = container
         return sender
@@ -104,7 +110,8 @@ struct AlertService: Service {
     }
 
     private var standingWithoutView: ClusterStanding? {
-        let (snapshot, now): (ReplicaSnapshot, Moment) = (driver.snapshot, SystemClock.moment())
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        let now: Moment = SystemClock.moment()
         let running: Duration = now.monotonic - documents.freshness.startedAt.monotonic
         let age: Duration = snapshot.caughtUp ? documents.freshness.age(of: snapshot, at: now) ?? running : running
         guard age >= Self.leaderTimeout else { return nil }

@@ -43,9 +43,13 @@ final class DeliveryBoard: Sendable {
         let state: State = state
         let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, state.reports).map { url, report in
             var facts: AlertingFacts.Alertmanager = AlertingFacts.Alertmanager(url: url)
-            (facts.isUp, facts.isConfirmed) = (report.error == nil, report.error == nil && report.warning == nil)
-            (facts.errors, facts.sent, facts.queued) = (report.errors, report.sent, report.queued)
-            (facts.integrations, facts.failingIntegrations) = (report.integrations, report.failingReceivers.map(\.integration))
+            facts.isUp = report.error == nil
+            facts.isConfirmed = report.error == nil && report.warning == nil
+            facts.errors = report.errors
+            facts.sent = report.sent
+            facts.queued = report.queued
+            facts.integrations = report.integrations
+            facts.failingIntegrations = report.failingReceivers.map(\.integration)
             return facts
         }
         var facts: AlertingFacts = AlertingFacts(alertmanagers: alertmanagers, settingsDiffer: state.settingsDiffer)

@@ -15,7 +15,8 @@ struct DeliveryLog {
     mutating func note(_ document: AlertingDocument, alarmed: [Int]) {
         for (position, one) in document.alertmanagers.enumerated() {
             let before: AlertingDocument.Alertmanager? = former?.alertmanagers[position]
-            let (failing, former): ([FailingReceiver], [FailingReceiver]) = (one.failingReceivers ?? [], before?.failingReceivers ?? [])
+            let failing: [FailingReceiver] = one.failingReceivers ?? []
+            let former: [FailingReceiver] = before?.failingReceivers ?? []
             for receiver in failing where !former.contains(receiver) {
                 logger.warning("notifications \(receiver.words.printable) fail at the Alertmanager \(one.url)")
             }
@@ -26,6 +27,7 @@ struct DeliveryLog {
                 logger.warning("no leader posts to the Alertmanager \(one.url), so this node pages")
             }
         }
-        (former, formerlyAlarmed) = (document, alarmed)
+        former = document
+        formerlyAlarmed = alarmed
     }
 }

@@ -64,7 +64,8 @@ extension Exporter {
     ///
     /// The report also has the errors in the target lists, although a node would start with its former list.
     public static func report(on configuration: NodeConfiguration) -> CheckReport {
-        var (report, store): (CheckReport, StoreCheck) = (CheckReport(), .absent)
+        var report: CheckReport = CheckReport()
+        var store: StoreCheck = .absent
         var files: FileCheck = FileCheck([], moduleFile: nil)
         func checkFiles(_ configuration: NodeConfiguration) throws {
             files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
@@ -99,7 +100,8 @@ extension Exporter {
             let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
             let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
             let unused: Finding? = Finding(.advice, remarks: configuration.remarks.filter { $0.level == .ineffective })
-            (report.errors, report.findings) = (files.errors, files.findings + [strangers, unused].compactMap(\.self))
+            report.errors = files.errors
+            report.findings = files.findings + [strangers, unused].compactMap(\.self)
             if !files.errors.isEmpty { report.errors += configuration.missingFiles }
             report.targetCount = files.targets?.count
             let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }

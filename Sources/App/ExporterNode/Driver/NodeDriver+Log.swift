@@ -127,10 +127,12 @@ extension NodeDriver {
 
     /// Logs each planned maintenance of targets that has begun, even if it matches no target.
     func logPlans(_ new: ReplicaSnapshot) {
-        let (targetSet, former): (TargetSet, [MaintenancePlan]) = (new.view.targetSet, snapshot.view.targetSet.schedule.plans)
+        let targetSet: TargetSet = new.view.targetSet
+        let former: [MaintenancePlan] = snapshot.view.targetSet.schedule.plans
         guard snapshot.caughtUp, targetSet.revision != snapshot.view.targetSet.revision, targetSet.schedule.plans != former else { return }
         for var plan in targetSet.schedule.plans where plan.given != nil {
-            (plan.given, plan.chosen) = (nil, [])
+            plan.given = nil
+            plan.chosen = []
             if case .member = plan.subject { continue }
             guard former.contains(plan) else { continue }
             let count: Int = targetSet.targets.count(where: plan.covers)
@@ -176,7 +178,8 @@ extension NodeDriver {
 
     /// Logs a period in which the cluster had no view.
     func log(_ gap: Unwatched) {
-        let (from, to) = (Timestamp(milliseconds: gap.from.milliseconds), Timestamp(milliseconds: gap.to.milliseconds))
+        let from = Timestamp(milliseconds: gap.from.milliseconds)
+        let to = Timestamp(milliseconds: gap.to.milliseconds)
         let seconds = gap.milliseconds / 1_000
         logger.warning("nothing was monitored for \(seconds) seconds, from \(from) to \(to): the quorum was lost, or all nodes were down")
     }

@@ -52,7 +52,8 @@ struct CommandEvents: Sendable {
         let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
         return Route(route.method, route.path, label: route.label, admission: route.admission, workload: route.workload) { request in
             // Look up the subjects before the command runs, because it may remove them.
-            let (selected, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
+            let selected: [String] = isTrusted ? subjects(of: request) : []
+            let time: Int64 = SystemClock.wall().milliseconds
             let affected: Affected = Affected()
             let response: WebResponse = try await Self.affected.withValue(affected) { try await route.handler(request) }
             let isDryRun: Bool = command == "POST targets" && request.queryValue("dry-run") == "true"

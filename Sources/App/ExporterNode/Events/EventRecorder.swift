@@ -78,7 +78,8 @@ actor EventRecorder: Service {
 
     private func collect() {
         guard applied != nil else { return }
-        let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
+        let content: EventInbox.Content = inbox.take()
+        let now: Int64 = SystemClock.steadyMilliseconds
         var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.alternative) } + content.events
         for step in content.steps {
             events += applied?.events(of: step) ?? []
@@ -94,7 +95,8 @@ actor EventRecorder: Service {
     private static func isVerdict(_ event: RecordedEvent) -> Bool { event.kind == .down || event.kind == .up }
 
     private func record(_ events: [RecordedEvent], lost: Int = 0) {
-        let (rows, now): ([EventRow], Int64) = (EventRow.rows(of: events), SystemClock.steadyMilliseconds)
+        let rows: [EventRow] = EventRow.rows(of: events)
+        let now: Int64 = SystemClock.steadyMilliseconds
         for row in rows where !Self.isVerdict(row.event) { log.write(row.event, at: now) }
         disk.enqueue(rows, lost: lost, toldThrough: applied?.story.toldThrough)
     }

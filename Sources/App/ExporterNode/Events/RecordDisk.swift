@@ -41,7 +41,8 @@ final class RecordDisk: Sendable {
 
     func enqueue(_ rows: [EventRow], lost: Int, toldThrough: LogIndex?) {
         state.withLock { state in
-            (state.lost, state.toldThrough) = (state.lost + lost, toldThrough)
+            state.lost += lost
+            state.toldThrough = toldThrough
             guard state.bytes < Self.maximumQueuedBytes else { return state.lost += Self.events(in: rows) }
             state.rows += rows
             state.bytes += rows.reduce(0) { $0 + $1.bytes }

@@ -19,9 +19,9 @@ extension RecordedEvent {
                 at: time)
             return
         }
-        let (address, host, phase): (String?, String?, String?) = (
-            result.scene?.address?.description, result.scene?.host, result.phases.last?.name
-        )
+        let address: String? = result.scene?.address?.description
+        let host: String? = result.scene?.host
+        let phase: String? = result.phases.last?.name
         let (step, preposition): (String, String) = Self.words(for: problem, in: phase)
         // Include the detail only for a certificate error. Other details can quote the target's response, which must not reach the log.
         let parts: [String?] = [

@@ -29,7 +29,8 @@ struct TimelineRoute: Sendable {
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
         let view: ClusterHealthView = await exchange.latestView()
         let titles: TargetTitles = web.documents.titleCache.titles(of: view.targetSet)
-        var (query, advice): (EventQuery, String?) = (EventQuery(), nil)
+        var query: EventQuery = EventQuery()
+        var advice: String? = nil
         do throws(BadRequest) {
             query = try Self.query(request)
             if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {

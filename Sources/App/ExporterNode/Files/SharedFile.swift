@@ -46,7 +46,9 @@ final class SharedFile<Content: SharedContent>: Sendable {
     ///
     /// - Parameter changed: called with the content after each successful read, in order.
     init(path: String?, logger: Logger, changed: @escaping @Sendable (Content) -> Void) {
-        (self.path, self.logger, self.changed) = (path, logger, changed)
+        self.path = path
+        self.logger = logger
+        self.changed = changed
     }
 
     /// The last valid content. Nil without a path, and until the first `reload`.

@@ -28,7 +28,8 @@ struct AuditService: Service {
             var inputs: ([Target], [Int], [String], Bool?) = ([], [], [], nil)
             var found: [Finding?] = []
             while !Task.isCancelled {
-                let (snapshot, former): (ReplicaSnapshot, [Finding?]) = (driver.snapshot, found)
+                let snapshot: ReplicaSnapshot = driver.snapshot
+                let former: [Finding?] = found
                 if case let view = snapshot.view, snapshot.caughtUp {
                     let now: ([Target], [Int], [String], Bool?) = (
                         view.targetSet.targets, [modules.readings, windows.readings], view.membership?.voterNames ?? [],

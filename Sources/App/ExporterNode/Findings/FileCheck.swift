@@ -25,9 +25,8 @@ struct FileCheck {
             imports: !configuration.prometheus.servers.isEmpty)
         guard let path = configuration.maintenanceFile else { return }
         do throws(ConfigurationErrors) {
-            let (windows, all): (WindowFile, [Target]?) = (
-                try WindowFile(path: path), configuration.prometheus.servers.isEmpty ? targets : nil
-            )
+            let windows: WindowFile = try WindowFile(path: path)
+            let all: [Target]? = configuration.prometheus.servers.isEmpty ? targets : nil
             planned = windows.summary(targets: all)
             found += [Finding(.windowIgnored, lines: all.map(windows.unmatched) ?? []), Finding(.advice, remarks: windows.remarks)]
         } catch {

@@ -30,7 +30,8 @@ final class FindingBoard: Sendable {
     /// - Parameter hold: the value of `--alert.for`.
     init(member: String, hold: Duration, logger: Logger, events: EventInbox?) {
         self.events = events
-        (self.member, self.logger) = (member, logger)
+        self.member = member
+        self.logger = logger
         state = Mutex(State(tracker: FindingTracker(hold: hold)))
     }
 
@@ -45,7 +46,8 @@ final class FindingBoard: Sendable {
         let found: [Finding] = findings.compactMap(\.self)
         let former: [Finding] = state.withLock { $0.byDetector.updateValue(found, forKey: detector) ?? [] }
         for finding in found where !former.contains(finding) {
-            let (row, known): (FindingRow, [String]) = (finding.row, former.filter { $0.key == finding.key }.flatMap(\.lines))
+            let row: FindingRow = finding.row
+            let known: [String] = former.filter { $0.key == finding.key }.flatMap(\.lines)
             guard known.isEmpty || row.scope == .member || row.isAboutFiles || finding.kind == .importIncomplete else { continue }
             for line in finding.lines where !known.contains(line) { logger.log(level: row.level.logged, line) }
         }

@@ -26,7 +26,8 @@ struct NodeInspection: Sendable {
     private var runningMilliseconds: UInt64 { UInt64(clamping: (SystemClock.moment().monotonic - startedAt).wholeNanoseconds / 1_000_000) }
 
     func run() async {
-        let (list, sources): (Finding?, [TargetSourceDocument]) = (await ownList(), await driver.sources(polled: polledSources))
+        let list: Finding? = await ownList()
+        let sources: [TargetSourceDocument] = await driver.sources(polled: polledSources)
         let stale: [Membership.Member] = await driver.membersWithStaleAddress()
         let snapshot: ReplicaSnapshot = driver.snapshot
         var found: [Finding?] = [list] + consensus(snapshot) + alerting(snapshot.view) + facts.setup.findings
@@ -44,7 +45,8 @@ struct NodeInspection: Sendable {
     func describe(in sample: inout HealthSample, shortages: [Finding]) async {
         facts.findings.report(shortages, from: "resources")
         await run()
-        (sample.findings, sample.areFindingsPending) = (facts.findings.reported, runningMilliseconds < Self.startMilliseconds)
+        sample.findings = facts.findings.reported
+        sample.areFindingsPending = runningMilliseconds < Self.startMilliseconds
     }
 
     private func ownList() async -> Finding? {

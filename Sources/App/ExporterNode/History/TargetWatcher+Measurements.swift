@@ -24,7 +24,8 @@ extension TargetWatcher {
                 reason: failure.problem.label, detail: failure.detail, ageMicroseconds: UInt64(clamping: age.wholeNanoseconds / 1_000))
         }
         if let survey = measurements.survey(of: target) {
-            (measurement.addresses, measurement.fallback) = (survey.addresses(at: SystemClock.moment().monotonic), survey.summary ?? "")
+            measurement.addresses = survey.addresses(at: SystemClock.moment().monotonic)
+            measurement.fallback = survey.summary ?? ""
             measurement.show(survey.certificates)
         }
         if measurement.certificateExpiry != nil { measurement.show(measurements.certificates(of: target)) }

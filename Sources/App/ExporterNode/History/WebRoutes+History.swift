@@ -22,12 +22,14 @@ extension WebRoutes {
     private func detail(_ request: WebRequest) async throws -> WebResponse {
         guard let name = request.queryValue("name") else { return try badRequest("name is missing") }
         let snapshot = driver.snapshot
-        let (view, freshness) = (snapshot.view, freshness(of: snapshot))
+        let view = snapshot.view
+        let freshness = freshness(of: snapshot)
         var document: TargetDetailDocument
         let titles: TargetTitles = documents.titleCache.titles(of: view.targetSet)
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
-            let (id, asksProbers) = (view.targetSet.rows[position].id, request.queryValue("probers") != "false")
+            let id = view.targetSet.rows[position].id
+            let asksProbers = request.queryValue("probers") != "false"
             let probers: [NodeID] = view.probers(ofTargetAt: position).voters
             let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil
             document = documents.detail(ofTargetAt: position, view, measurements)

@@ -14,7 +14,8 @@ typealias ActiveWindows = SharedFile<WindowFile>
 extension SharedFile<WindowFile> {
     /// Adds what is wrong with the file to the node's status.
     func describe(in status: inout StatusDocument, view: ClusterHealthView) {
-        let (errors, others): ([String], [String]) = (errors, differingVoters(in: view, own: status.node.member))
+        let errors: [String] = errors
+        let others: [String] = differingVoters(in: view, own: status.node.member)
         status.maintenanceFileErrors = errors.isEmpty ? nil : errors
         status.maintenanceDiffersFrom = others.isEmpty ? nil : others
     }

@@ -35,9 +35,8 @@ extension AdminRoutes {
     }
 
     private func end(_ subject: MaintenancePlan.Subject, onlyPlans: Bool, within budget: Duration) async -> OperatorOutcome {
-        let (command, snapshot): (OperatorRequest.Command, ReplicaSnapshot) = (
-            .changeTargetSet(.end(subject, onlyPlans: onlyPlans)), driver.snapshot
-        )
+        let command: OperatorRequest.Command = .changeTargetSet(.end(subject, onlyPlans: onlyPlans))
+        let snapshot: ReplicaSnapshot = driver.snapshot
         if let flaw = flaw(in: command) { return .refused("the name or the labels cannot be sent to the leader: \(flaw)") }
         guard let leader = snapshot.status.leader, leader != snapshot.status.id,
             !snapshot.view.member(leader, hasLevel: FeatureLevel.keptPlans)

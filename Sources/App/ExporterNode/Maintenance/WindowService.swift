@@ -25,7 +25,8 @@ struct WindowService: Service {
         await cancelWhenGracefulShutdown {
             var known: Occurrences?
             while !Task.isCancelled {
-                let (snapshot, now): (ReplicaSnapshot, WallTime) = (driver.snapshot, SystemClock.wall())
+                let snapshot: ReplicaSnapshot = driver.snapshot
+                let now: WallTime = SystemClock.wall()
                 var refusal: String?
                 if isAsked(snapshot) {
                     if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }

@@ -19,7 +19,8 @@ extension SharedFile<ModuleSet> {
 
     /// Adds what is wrong with the modules to the node's status.
     func describe(in status: inout StatusDocument, view: ClusterHealthView) {
-        let (errors, others) = (errors, differingVoters(in: view, own: status.node.member))
+        let errors = errors
+        let others = differingVoters(in: view, own: status.node.member)
         status.moduleFileErrors = errors.isEmpty ? nil : errors
         status.modulesDifferFrom = others.isEmpty ? nil : others
         guard let targets = status.targets, targets.counts.unknown > 0, targets.obstacle == nil else { return }

@@ -17,7 +17,8 @@ struct ListedProbeRoute: Sendable {
     var route: Route { admin.catchingErrors(of: Route(.get, "/api/v1/probe", handler: probe)) }
 
     private func probe(_ request: WebRequest) async throws -> WebResponse {
-        let (targetSet, name): (TargetSet, String) = (admin.driver.snapshot.view.targetSet, request.queryValue("target") ?? "")
+        let targetSet: TargetSet = admin.driver.snapshot.view.targetSet
+        let name: String = request.queryValue("target") ?? ""
         let titles: TargetTitles = TargetTitles(targetSet.targets)
         let meant: [Int] = titles.positions(meantBy: name)
         guard meant.count == 1 else {

@@ -26,7 +26,11 @@ struct ProbeRoute: Service {
     private let probes: OneOffProbes
 
     init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredTargetSet?) {
-        (self.driver, self.documents, self.watcher, self.modules, self.stored) = (driver, documents, watcher, modules, stored)
+        self.driver = driver
+        self.documents = documents
+        self.watcher = watcher
+        self.modules = modules
+        self.stored = stored
         var settings: ProbeSettings = watcher.settings.probes
         // Do not ask for compression, because a server that compresses may buffer a streamed response. The probe would then have to be
         // repeated without compression, and a scrape has no time for that.

@@ -41,7 +41,8 @@ extension AdminRoutes {
     }
 
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {
-        let (given, deletes): (String?, Bool) = (request.queryValue("id"), request.queryValue("delete") == "true")
+        let given: String? = request.queryValue("id")
+        let deletes: Bool = request.queryValue("delete") == "true"
         let id: UInt32? = given.flatMap { UInt32($0) }
         guard id != nil || given == nil else { throw HTTPError.badRequest("id: not a number") }
         let command: TargetSetCommand = .notice(.end(id: id, deletes: deletes))
@@ -69,7 +70,8 @@ extension AdminRoutes {
     /// Returns the public title of the target that the request names, or an empty string if it names no target.
     private func noticeTarget(_ request: WebRequest, in targetSet: TargetSet) throws(HTTPError) -> String {
         guard let name = request.queryValue("target") else { return "" }
-        let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(targetSet.targets), PublicSelection(targetSet.targets))
+        let titles: TargetTitles = TargetTitles(targetSet.targets)
+        let selection: PublicSelection = PublicSelection(targetSet.targets)
         let meant: [Int] = titles.positions(meantBy: name)
         let shown: [Int] = meant.filter { selection.title(at: $0) != nil }
         guard let title = shown.first.flatMap(selection.title) else {

@@ -41,7 +41,10 @@ actor PublicSite {
         var limits: WebLimits = WebLimits()
         // Keep the limits low, because anonymous clients can exhaust them. Even then, the connections of this port and the web port
         // together need no more file descriptors than the probes leave free.
-        (limits.connections, limits.unreadBytes, limits.requestBodyBytes, limits.idleTimeout) = (128, 16 << 20, 0, .seconds(60))
+        limits.connections = 128
+        limits.unreadBytes = 16 << 20
+        limits.requestBodyBytes = 0
+        limits.idleTimeout = .seconds(60)
         var portLogger: Logger = logger
         portLogger.metadata["port"] = "public"
         return try MetricsServer(
@@ -130,7 +133,9 @@ actor PublicSite {
         let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
         var document: PublicDocument = selection.document(
             snapshot.view, isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
-        (document.name, document.link, document.logo) = (look.name, look.link, look.logo.map { _ in "logo" })
+        document.name = look.name
+        document.link = look.link
+        document.logo = look.logo.map { _ in "logo" }
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let plain: [UInt8] = Array(try encoder.encode(document))

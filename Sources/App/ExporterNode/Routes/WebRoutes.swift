@@ -132,9 +132,11 @@ struct WebRoutes: Sendable {
         view.targetTitles = documents.titleCache.titles(of: snapshot.view.targetSet).all
         view.targetReports = snapshot.targetReports
         view.targetCertificates = facts.watcher.certificates(of: snapshot.view.targetSet)
-        (view.decisions.holds, view.decisions.url) = (holds, facts.ownURL(snapshot))
+        view.decisions.holds = holds
+        view.decisions.url = facts.ownURL(snapshot)
         let alerting: AlertingFacts? = facts.deliveries?.facts
-        (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
+        view.decisions.delivers = alerting?.delivers ?? false
+        view.decisions.sendsWarnings = facts.sendsWarnings ?? false
         view.decisions.dueFindings = facts.findings.tracker.due
         view.decisions.warningFigures = facts.watcher.warningFigures(of: snapshot.view.targetSet)
         view.isProbed = facts.watcher.isProbed(in: snapshot.view.targetSet)

@@ -27,8 +27,12 @@ final class SetupWatch: Service {
         _ configuration: NodeConfiguration, driver: NodeDriver, ownList: OwnListFiles, transport: ClusterTransport, security: WebSecurity?,
         findings: FindingBoard
     ) {
-        (self.configuration, self.driver, self.ownList) = (configuration, driver, ownList)
-        (self.transport, self.security, board) = (transport, security, findings)
+        self.configuration = configuration
+        self.driver = driver
+        self.ownList = ownList
+        self.transport = transport
+        self.security = security
+        board = findings
         certificates = Mutex(WatchedCertificates(configuration))
     }
 
@@ -45,7 +49,8 @@ final class SetupWatch: Service {
         setup.hasWebPassword = security?.hasPassword ?? false
         setup.isListHeld = await driver.holdsList(of: ownList)
         if let first = expiring.min(by: { $0.seconds < $1.seconds }) {
-            (setup.certificate, setup.certificateExpiry) = (first.name, WallTime(milliseconds: first.seconds * 1_000))
+            setup.certificate = first.name
+            setup.certificateExpiry = WallTime(milliseconds: first.seconds * 1_000)
         }
         return setup
     }
@@ -61,7 +66,8 @@ final class SetupWatch: Service {
     }
 
     var findings: [Finding?] {
-        let (all, now): ([(name: String, seconds: Int64)], Timestamp) = (expiring, Timestamp(milliseconds: SystemClock.wall().milliseconds))
+        let all: [(name: String, seconds: Int64)] = expiring
+        let now: Timestamp = Timestamp(milliseconds: SystemClock.wall().milliseconds)
         // Skip the web certificate if it expires together with the member certificate, because one certificate may serve both ports.
         let distinct: [(name: String, seconds: Int64)] = all.filter {
             $0.name != MemberSetup.webCertificate || $0.seconds != transport.certificateTerm?.expiring(at: now.milliseconds / 1_000)

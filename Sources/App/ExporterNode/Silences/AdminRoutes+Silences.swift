@@ -127,7 +127,8 @@ extension AdminRoutes {
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: false)
         let due: DueAlerts = scope.due
-        var (released, kept): ([String], [Silence]) = ([], [])
+        var released: [String] = []
+        var kept: [Silence] = []
         await session.change(scope.service.board) { _, existing in
             let plan: SilencePlan = SilencePlan(unsilencing: scope.chosen, due: due, existing: existing, compile: LabelFilter.re2)
             released += plan.released.map(due.presentName)

@@ -17,12 +17,18 @@ actor SilenceBoard {
     /// How long the result of `match` is reused. It has to expire, because members change without a new revision of the targets.
     private static let matchLasts: Duration = .seconds(5)
 
-    init(urls: [String]) { (self.urls, listings) = (urls, urls.map { _ in nil }) }
+    init(urls: [String]) {
+        self.urls = urls
+        listings = urls.map { _ in nil }
+    }
 
     nonisolated var summary: SilenceSummary { latest.withLock { $0 } }
 
     func record(_ silences: [Silence]?, of position: Int) {
-        if listings[position] != silences { (listings[position], matched) = (silences, nil) }
+        if listings[position] != silences {
+            listings[position] = silences
+            matched = nil
+        }
     }
 
     func match(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert], titles cache: TitleCache) {

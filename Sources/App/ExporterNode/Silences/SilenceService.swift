@@ -22,7 +22,10 @@ struct SilenceService: Service {
     private static let lastingFailures: Int = 6
 
     init(_ alerts: AlertService, driver: NodeDriver, titles: TitleCache, logger: Logger) {
-        (self.alerts, self.driver, self.titles, self.logger) = (alerts, driver, titles, logger)
+        self.alerts = alerts
+        self.driver = driver
+        self.titles = titles
+        self.logger = logger
         board = SilenceBoard(urls: alerts.settings.alertmanagers)
     }
 

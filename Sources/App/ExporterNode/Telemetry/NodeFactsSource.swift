@@ -95,7 +95,8 @@ struct NodeFactsSource: Sendable {
         facts.alerting = deliveries?.facts
         facts.postsWarnings = sendsWarnings
         let tracker: FindingTracker = findings.tracker
-        (facts.findings, facts.dueFindings) = (isStale ? tracker.shownWithoutView : tracker.shown, tracker.due)
+        facts.findings = isStale ? tracker.shownWithoutView : tracker.shown
+        facts.dueFindings = tracker.due
         facts.targetListDiffers = ownList.differ(from: snapshot.view.targetSet.list?.digest)
         return facts
     }

@@ -39,7 +39,8 @@ extension AdminRoutes {
 
     private func dropSource(_ request: WebRequest) async throws -> WebResponse {
         guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
-        let (given, names) = (request.queryValue("source"), driver.snapshot.view.targetSet.sources.map(\.name))
+        let given = request.queryValue("source")
+        let names = driver.snapshot.view.targetSet.sources.map(\.name)
         guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
             throw HTTPError(409, "refused", "there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))")
         }
@@ -88,7 +89,8 @@ extension AdminRoutes {
     /// - Throws: the reason why the list would be refused.
     private func changes(_ list: TargetList, at node: String) throws(HTTPError) -> TargetChangesDocument {
         let view = driver.snapshot.view
-        let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
+        let time = view.clusterTime ?? ClusterTime(milliseconds: 0)
+        let wallTime = view.wallTime ?? WallTime(milliseconds: 0)
         let change: TargetSetChange?
         do throws(TargetSetRefusal) {
             if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
@@ -131,8 +133,10 @@ extension AdminRoutes {
                 throw HTTPError.badRequest("\(item.name): \(error)")
             }
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
-            (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
-            (target.intervalMilliseconds, target.timeoutMilliseconds) = (item.intervalMilliseconds ?? 0, item.timeoutMilliseconds ?? 0)
+            target.module = item.module ?? ""
+            target.hostname = item.hostname ?? ""
+            target.intervalMilliseconds = item.intervalMilliseconds ?? 0
+            target.timeoutMilliseconds = item.timeoutMilliseconds ?? 0
             guard target.intervalMilliseconds == 0 || TargetSetTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
                 .milliseconds(target.timeoutMilliseconds) <= TargetSetTiming.range.upperBound
             else {
@@ -159,7 +163,8 @@ extension TargetChangesDocument {
         func names(_ ids: [TargetID]?) -> Set<String> {
             Set((ids ?? []).compactMap(targetSet.position(of:)).map { targetSet.targets[$0].name })
         }
-        let (removed, added): (Set<String>, Set<String>) = (names(change?.removed), Set(change?.added.map(\.name) ?? []))
+        let removed: Set<String> = names(change?.removed)
+        let added: Set<String> = Set(change?.added.map(\.name) ?? [])
         let edited: Set<String> = names(change?.relabelled.map(\.target)).union(names(change?.updated.map(\.id)))
         // A target whose address or probe has changed appears as both removed and added. Report it as changed.
         let all: Names = Names(

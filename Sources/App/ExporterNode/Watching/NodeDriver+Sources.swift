@@ -15,7 +15,8 @@ extension NodeDriver {
             let error = source.failure.map { node.latestFailure(ofSource: source.name) ?? $0 }
             var document = TargetSourceDocument(name: source.name, error: error)
             (document.listed, document.missing) = targetSet.count(of: source)
-            (document.skipped, document.since) = (Int(source.skipped), Timestamp(milliseconds: source.since.milliseconds))
+            document.skipped = Int(source.skipped)
+            document.since = Timestamp(milliseconds: source.since.milliseconds)
             return document
         }
         guard let refusal = node.sourceRefusal else { return known }

@@ -35,8 +35,13 @@ struct PrometheusService: Service {
         server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, findings: FindingBoard,
         pools: PoolBoard, logger: Logger
     ) throws {
-        (self.server, self.options, self.driver, self.modules, self.logger) = (server, options, driver, modules, logger)
-        (self.findings, self.pools) = (findings, pools)
+        self.server = server
+        self.options = options
+        self.driver = driver
+        self.modules = modules
+        self.logger = logger
+        self.findings = findings
+        self.pools = pools
         jobs = try options.jobPattern()
     }
 
@@ -135,9 +140,12 @@ struct PrometheusService: Service {
     }
 
     private func settings(_ relabelling: MetricRelabelling) -> ImportSettings {
-        let (view, defined) = (driver.snapshot.view, modules.current)
+        let view = driver.snapshot.view
+        let defined = modules.current
         var settings = ImportSettings(server: server)
-        (settings.jobs, settings.pools, settings.relabelling) = (jobs, options.pools, relabelling)
+        settings.jobs = jobs
+        settings.pools = options.pools
+        settings.relabelling = relabelling
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
         for target in view.targetSet.targets where !target.source.isEmpty {

@@ -87,5 +87,8 @@ public struct PartialFrame: Equatable, Sendable {
     public let received: Int
     public let length: Int
 
-    public init(received: Int, length: Int) { (self.received, self.length) = (received, length) }
+    public init(received: Int, length: Int) {
+        self.received = received
+        self.length = length
+    }
 }

@@ -30,12 +30,16 @@ struct LeaderLink: Equatable, Sendable {
 
     /// Two durations, in election timeouts. The frame's rate is measured for `measuringTime`. If the rest of the frame will arrive within
     /// `tolerableWait`, the follower waits, because that is better than an election.
-    private static let (measuringTime, tolerableWait): (Int, Int) = (2, 5)
+    private static let measuringTime: Int = 2
+    private static let tolerableWait: Int = 5
     /// The padding is at most the frame's length divided by `paddingDivisor`, and at most `mostPaddingBytes`.
-    private static let (paddingDivisor, mostPaddingBytes): (Int, Int) = (4, 1 << 20)
+    private static let paddingDivisor: Int = 4
+    private static let mostPaddingBytes: Int = 1 << 20
 
     init(_ part: PartialFrame, on connection: ConnectionID, term: Term, at now: MonotonicInstant) {
-        (self.connection, self.term, state) = (connection, term, .measuring(since: now, received: part.received))
+        self.connection = connection
+        self.term = term
+        state = .measuring(since: now, received: part.received)
     }
 
     /// Handles the frame's progress, and returns the next step, if any.
@@ -87,9 +91,9 @@ extension Node {
         let needed: Int = Quorum.majority(of: membership.voters.count) - 1
         guard others.count >= max(1, needed) else { return }
         if leaderLink?.connection != connection { leaderLink = LeaderLink(part, on: connection, term: status.term, at: now) }
-        let (links, instant, timeout): (LinkTable, MonotonicInstant, Duration) = (
-            replica.links, now, replica.configuration.raft.electionTimeout
-        )
+        let links: LinkTable = replica.links
+        let instant: MonotonicInstant = now
+        let timeout: Duration = replica.configuration.raft.electionTimeout
         let step: LeaderLink.Step? = leaderLink?.received(
             part, followers: membership.members.count - 1, electionTimeout: timeout, at: instant
         ) {

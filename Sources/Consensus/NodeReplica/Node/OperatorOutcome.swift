@@ -135,7 +135,8 @@ public struct OperatorWords: Equatable, Sendable {
     }
 
     private func reason(_ refusal: MembershipRefusal, replacing old: NodeID, by new: Membership.Member) -> String {
-        let (former, joined): (String, String) = (name(of: old), "\(new.name) at \(new.address) is a member already")
+        let former: String = name(of: old)
+        let joined: String = "\(new.name) at \(new.address) is a member already"
         switch refusal {
         case .noSuchMember: return "the member that \(new.name) was to replace is gone already"
         case .alreadyMember:

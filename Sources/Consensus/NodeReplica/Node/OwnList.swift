@@ -65,7 +65,8 @@ struct OwnList: Equatable, Sendable {
 
     /// Takes the new content of the files, and resets the state of the offer.
     mutating func received(_ list: TargetList, formerReadings: [ListDigest]) {
-        (content, self.formerReadings) = (list, formerReadings)
+        content = list
+        self.formerReadings = formerReadings
         isHoldLogged = false
         confirmed = nil
         awaitsLeadersFiles = false
@@ -86,7 +87,8 @@ struct OwnList: Equatable, Sendable {
         if dependsOnActiveList, let agreed, agreed > state.appliedIndex { return nil }
         if let reason = reasonToHold(in: state) { return exchange(&isHoldLogged, with: true) ? nil : .warn(reason) }
         isHoldLogged = false
-        (isBeingSent, sent) = (true, content.digest)
+        isBeingSent = true
+        sent = content.digest
         awaitsUpgrade = state.view.member(below: content.awaitedLevel) != nil
         // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
         // then see that the list needs a newer version, and refuses the command without sending it.
@@ -100,7 +102,8 @@ struct OwnList: Equatable, Sendable {
         if outcome.code == .listNeeded { return needed(hasUploadTurn: hasUploadTurn) }
         awaitsLeadersFiles = false
         if case .refused(let reason, _) = outcome { return refused(reason) }
-        (refusal, pause) = (nil, OwnList.shortestPause)
+        refusal = nil
+        pause = OwnList.shortestPause
         if case .done = outcome { isNews = true }
         if outcome == .done(nil) { confirmed = sent }
         // Wait before the next offer. This node may not have applied the leader's change yet, and would otherwise offer the same list

@@ -12,7 +12,10 @@ public struct AlertmanagerClock: Sendable {
     static let heartbeatSeconds: Int64 = 20
 
     /// - Parameter date: the `Date` header of a response that has just arrived. It has whole seconds, so it is up to a second early.
-    public init(_ date: WallTime, at now: MonotonicInstant) { (self.date, readAt) = (date, now) }
+    public init(_ date: WallTime, at now: MonotonicInstant) {
+        self.date = date
+        readAt = now
+    }
 
     /// Sets the times of a firing alert. The alert expires unless it is posted again.
     public func firing(_ alert: Alert, at now: MonotonicInstant) -> Posting {

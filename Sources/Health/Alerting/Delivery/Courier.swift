@@ -59,7 +59,8 @@ struct Courier: Sendable {
 
         fileprivate mutating func land(failure: String?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
             trouble = failure.map { Trouble($0, since: startedAt, after: trouble) }
-            (flight, worked) = (nil, failure == nil ? min(worked?.lowerBound ?? now, now)...now : nil)
+            flight = nil
+            worked = failure == nil ? min(worked?.lowerBound ?? now, now)...now : nil
         }
     }
 
@@ -101,13 +102,25 @@ struct Courier: Sendable {
 
     /// Starts with an empty outbox, and reads at once. The batches and the read that are in flight are abandoned.
     mutating func begin() {
-        (poster, listedAt, mayHaveRestarted, resolvesWaitUntil) = (Poster(), nil, false, nil)
-        (pulse.dueAt, read.dueAt, read.flight, oldestStart) = (nil, nil, nil, nil)
-        (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince, heartbeat.unreadStart) = (nil, 0, nil, nil)
+        poster = Poster()
+        listedAt = nil
+        mayHaveRestarted = false
+        resolvesWaitUntil = nil
+        pulse.dueAt = nil
+        read.dueAt = nil
+        read.flight = nil
+        oldestStart = nil
+        heartbeat.acceptedAt = nil
+        heartbeat.misses = 0
+        heartbeat.missingSince = nil
+        heartbeat.unreadStart = nil
     }
 
     /// Schedules a read of all alerts at once.
-    mutating func readAgain() { (listedAt, read.dueAt) = (nil, nil) }
+    mutating func readAgain() {
+        listedAt = nil
+        read.dueAt = nil
+    }
 
     /// For how long Alertmanager has held this cluster's alerts without a restart. Nil if that is not known.
     func uptime(at now: MonotonicInstant) -> Duration? {
@@ -168,7 +181,8 @@ struct Courier: Sendable {
             heartbeat.isExpected = heartbeat.acceptedAt.map { now < $0 + Self.interval * 2 } ?? false
         }
         if inspection.isDue(at: now) {
-            (inspection.flight, inspection.dueAt) = ((add(.inspect(sender, targets: targets)), now), now + Self.interval)
+            inspection.flight = (add(.inspect(sender, targets: targets)), now)
+            inspection.dueAt = now + Self.interval
         }
         return requests
     }
@@ -186,17 +200,20 @@ struct Courier: Sendable {
     mutating func finish(
         _ request: DeliveryRequest, _ outcome: DeliveryOutcome, _ duty: Duty, at now: MonotonicInstant, wall: WallTime
     ) -> Listing? {
-        var (failure, listed): (DeliveryFailure?, [ListedAlert]?) = (nil, nil)
+        var failure: DeliveryFailure? = nil
+        var listed: [ListedAlert]? = nil
         switch outcome {
         case .accepted(let date):
             // After a leader's first accepted pulse, send another at once. The first carried no heartbeat, because Alertmanager's clock was
             // not known yet.
             if clock == nil, duty == .lead { pulse.dueAt = nil }
-            (clock, acceptedAt) = (AlertmanagerClock(date ?? wall, at: now), now)
+            clock = AlertmanagerClock(date ?? wall, at: now)
+            acceptedAt = now
         case .listed(let alerts): listed = alerts
         case .inspected: break
         case .failed(let cause):
-            (failure, errors) = (cause, errors + 1)
+            failure = cause
+            errors += 1
             if clock == nil, cause.isAboutContent { clock = AlertmanagerClock(cause.date ?? wall, at: now) }
         }
         if clock != nil, resolvesWaitUntil == nil { resolvesWaitUntil = now + Self.interval * 2 + .seconds(2) }
@@ -227,13 +244,19 @@ struct Courier: Sendable {
     private mutating func finishPulse(_ failure: String?, beat: Posting?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         if failure == nil, let trouble = pulse.trouble {
             // If Alertmanager was unreachable for long, abandon the read in flight, because that read may hang until its timeout.
-            if trouble.lasting(at: now) != nil { (absence, read.flight) = (trouble.since...now, nil) }
+            if trouble.lasting(at: now) != nil {
+                absence = trouble.since...now
+                read.flight = nil
+            }
             poster.recovered(at: now)
             mayHaveRestarted = true
             readAgain()
         }
         if failure != nil { poster.outbox.awaySince = poster.outbox.awaySince ?? pulse.worked?.upperBound ?? startedAt }
-        if failure == nil, let beat { (heartbeat.acceptedAt, heartbeat.unreadStart) = (now, heartbeat.unreadStart ?? beat.startsAt) }
+        if failure == nil, let beat {
+            heartbeat.acceptedAt = now
+            heartbeat.unreadStart = heartbeat.unreadStart ?? beat.startsAt
+        }
         pulse.land(failure: failure, startedAt: startedAt, at: now)
     }
 
@@ -256,16 +279,20 @@ struct Courier: Sendable {
             if duty == .lead, let posted = heartbeat.unreadStart, posted < start { mayHaveRestarted = true }
             heartbeat.unreadStart = nil
         }
-        (heartbeat.listed, secondsAhead) = (seen, seen.flatMap(AlertmanagerClock.secondsAhead) ?? secondsAhead)
+        heartbeat.listed = seen
+        secondsAhead = seen.flatMap(AlertmanagerClock.secondsAhead) ?? secondsAhead
         if let end = seen?.endsAt {
             heartbeat.newest = (WallTime(milliseconds: end.milliseconds - AlertmanagerClock.heartbeatSeconds * 1_000), now)
         }
         watched = listed.map(\.alert).filter { $0.isLasting && $0.name.map(Alert.Name.watched.contains) == true }
         heartbeat.missingSince = seen == nil && duty == .follow ? heartbeat.missingSince ?? now : nil
         if seen != nil {
-            (heartbeat.countsUntil, heartbeat.misses) = (now + pause + DeliveryRequest.timeout + .seconds(1), 0)
+            heartbeat.countsUntil = now + pause + DeliveryRequest.timeout + .seconds(1)
+            heartbeat.misses = 0
         } else if heartbeat.isExpected {
-            (heartbeat.misses, heartbeat.acceptedAt, pulse.dueAt) = (heartbeat.misses + 1, nil, nil)
+            heartbeat.misses += 1
+            heartbeat.acceptedAt = nil
+            pulse.dueAt = nil
         }
     }
 

@@ -53,7 +53,10 @@ public struct Delivery: Sendable {
             self.healing = healing
             lastRound = lastView.wallTime
             targets = lastView.targetSet.targets
-            (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
+            self.sender = sender
+            self.isLeader = isLeader
+            self.hasView = hasView
+            self.unreachedWithoutView = unreachedWithoutView
         }
     }
 
@@ -68,7 +71,8 @@ public struct Delivery: Sendable {
     public init(alertmanagers: Int, at now: MonotonicInstant) {
         couriers = Array(repeating: Courier(), count: alertmanagers)
         standIns = Array(repeating: [], count: alertmanagers)
-        (handover, receivers) = (Handover(at: now), ReceiverWatch(alertmanagers: alertmanagers, at: now))
+        handover = Handover(at: now)
+        receivers = ReceiverWatch(alertmanagers: alertmanagers, at: now)
     }
 
     // MARK: Inputs
@@ -320,6 +324,8 @@ public struct LeadershipCheck: Sendable {
     let startedAt: MonotonicInstant
 
     public init(term: Term, index: LogIndex, startedAt: MonotonicInstant) {
-        (self.term, self.index, self.startedAt) = (term, index, startedAt)
+        self.term = term
+        self.index = index
+        self.startedAt = startedAt
     }
 }

@@ -32,7 +32,8 @@ public struct DeliveryReport: Equatable, Sendable {
     init(_ courier: Courier, sender: Trouble?, _ receivers: ReceiverWatch, position: Int, at now: MonotonicInstant) {
         let records: [Outbox.Record] = courier.poster.outbox.records
         func problem(with noun: String, _ belongs: (Outbox.Record) -> Bool) -> String? {
-            var (refused, missed): ([String], Int) = ([], 0)
+            var refused: [String] = []
+            var missed: Int = 0
             for record in records where (record.trouble != nil || record.misses > 0) && belongs(record) {
                 if let cause = record.trouble?.lasting(at: now) { refused.append(cause) }
                 if record.misses >= Self.missesOfAFailure { missed += 1 }
@@ -53,9 +54,12 @@ public struct DeliveryReport: Equatable, Sendable {
         let unconfirmed: String? = courier.read.trouble?.lasting(at: now).map { "alerts cannot be confirmed, because reads fail: \($0)" }
         let lesser: String? = problem(with: "warning") { $0.isFiring } ?? problem(with: "resolve") { !$0.isFiring }
         warning = error == nil ? lesser ?? unconfirmed : nil
-        (errors, sent, queued) = (courier.errors, courier.sent, UInt64(records.count { $0.need != nil }))
+        errors = courier.errors
+        sent = courier.sent
+        queued = UInt64(records.count { $0.need != nil })
         let site: ReceiverSite = receivers.sites[position]
-        (failingReceivers, missingPeers) = (site.failing, receivers.missingPeers(at: position, now))
+        failingReceivers = site.failing
+        missingPeers = receivers.missingPeers(at: position, now)
         integrations =
             ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
         mutingRule = site.roles?.mutingRule

@@ -28,7 +28,9 @@ public struct Posting: Equatable, Sendable {
     public let endsAt: WallTime
 
     public init(_ alert: Alert, startsAt: WallTime, endsAt: WallTime) {
-        (self.alert, self.startsAt, self.endsAt) = (alert, startsAt, endsAt)
+        self.alert = alert
+        self.startsAt = startsAt
+        self.endsAt = endsAt
     }
 }
 
@@ -46,7 +48,9 @@ public struct ListedAlert: Equatable, Sendable {
     public var isSilenced: Bool = false
 
     public init(_ alert: Alert, startsAt: WallTime?, endsAt: WallTime? = nil) {
-        (self.alert, self.startsAt, self.endsAt) = (alert, startsAt, endsAt)
+        self.alert = alert
+        self.startsAt = startsAt
+        self.endsAt = endsAt
     }
 }
 
@@ -69,7 +73,9 @@ public struct DeliveryFailure: Error, Equatable, Sendable {
     let date: WallTime?
 
     public init(text: String, isAboutContent: Bool = false, date: WallTime? = nil) {
-        (self.text, self.isAboutContent, self.date) = (text, isAboutContent, date)
+        self.text = text
+        self.isAboutContent = isAboutContent
+        self.date = date
     }
 }
 
@@ -82,7 +88,10 @@ struct Trouble: Sendable {
     /// How long a failure is tolerated before it is reported. This is longer than a restart of Alertmanager takes.
     static let tolerated: Duration = .seconds(15)
 
-    init(_ text: String, since: MonotonicInstant, after former: Trouble?) { (self.text, self.since) = (text, former?.since ?? since) }
+    init(_ text: String, since: MonotonicInstant, after former: Trouble?) {
+        self.text = text
+        self.since = former?.since ?? since
+    }
 
     func lasting(at now: MonotonicInstant) -> String? { since + Self.tolerated <= now ? text : nil }
 }

@@ -40,7 +40,8 @@ struct Handover: Sendable {
         }
         guard !able.isEmpty else { return nil }
         // Count the attempts, so that a failed transfer is retried with the next candidate.
-        (attempts, attemptedAt) = (attempts + 1, now)
+        attempts += 1
+        attemptedAt = now
         // Prefer members that are not in maintenance, because one in maintenance may be about to stop.
         let staying: [(id: NodeID, value: MemberRow)] = able.filter { $0.value.state != .maintenance }
         return staying.isEmpty ? able[(attempts - 1) % able.count].id : staying[(attempts - 1) % staying.count].id

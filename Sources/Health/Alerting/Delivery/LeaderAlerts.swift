@@ -44,8 +44,12 @@ struct LeaderAlerts: Sendable {
     }
 
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
-        (self.term, rules, receivers, unread) = (term, AlertRules(sender), ReceiverRules(sender), Array(0..<alertmanagers))
-        (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
+        self.term = term
+        rules = AlertRules(sender)
+        receivers = ReceiverRules(sender)
+        unread = Array(0..<alertmanagers)
+        confirmedAt = now
+        waitsUntil = now + DeliveryRequest.timeout
         restsUntil = now
     }
 

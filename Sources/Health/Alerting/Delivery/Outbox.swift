@@ -45,7 +45,11 @@ struct Outbox: Sendable {
         var retryAt: MonotonicInstant
 
         init(_ alert: Alert, isFiring: Bool, at now: MonotonicInstant) {
-            (self.alert, self.isFiring, isCritical, since, retryAt) = (alert, isFiring, alert.isCritical, now, now)
+            self.alert = alert
+            self.isFiring = isFiring
+            isCritical = alert.isCritical
+            since = now
+            retryAt = now
         }
 
         /// The order of posting, lowest rank first. Critical alerts come before the others. An alert comes last once failures have shrunk
@@ -55,7 +59,11 @@ struct Outbox: Sendable {
             (company == 1 && trouble != nil ? 8 : 0) + (isCritical ? 0 : 4) + (!isFiring ? 2 : need == .renewal ? 1 : 0)
         }
 
-        fileprivate mutating func sendAgain() { (need, acceptedAt, isConfirmed) = (isUndecided ? nil : .news, nil, false) }
+        fileprivate mutating func sendAgain() {
+            need = isUndecided ? nil : .news
+            acceptedAt = nil
+            isConfirmed = false
+        }
     }
 
     enum Need: Sendable {
@@ -84,17 +92,22 @@ struct Outbox: Sendable {
     ///   - firing: the firing alerts, sorted by their labels.
     ///   - ending: returns the resolved form of an alert that no longer fires. If it returns nil, the next update asks again.
     mutating func update(_ firing: [Alert], at now: MonotonicInstant, ending: (Alert) -> Alert?) {
-        var (merged, next): ([Record], Int) = ([], 0)
+        var merged: [Record] = []
+        var next: Int = 0
         func turned(_ record: Record, into alert: Alert, isFiring: Bool) -> Record {
             var new: Record = Record(alert, isFiring: isFiring, at: now)
-            (new.isInFlight, new.hasArrived) = (record.isInFlight, record.hasArrived)
+            new.isInFlight = record.isInFlight
+            new.hasArrived = record.hasArrived
             return new
         }
         func ended(_ record: Record) -> Record {
             guard record.isFiring || record.isUndecided else { return record }
             let resolve: Alert? = ending(record.alert)
             var new: Record = turned(record, into: resolve ?? record.alert, isFiring: false)
-            if resolve == nil { (new.isUndecided, new.need) = (true, nil) }
+            if resolve == nil {
+                new.isUndecided = true
+                new.need = nil
+            }
             return new
         }
         for alert in firing {
@@ -107,7 +120,10 @@ struct Outbox: Sendable {
                 continue
             }
             var record: Record = records[next].isFiring ? records[next] : turned(records[next], into: alert, isFiring: true)
-            if record.alert != alert { (record.alert, record.need) = (alert, record.need ?? .renewal) }
+            if record.alert != alert {
+                record.alert = alert
+                record.need = record.need ?? .renewal
+            }
             merged.append(record)
             next += 1
         }
@@ -131,7 +147,12 @@ struct Outbox: Sendable {
         let unknown: [Record] = resolves.filter { position(of: $0.alert) == nil }.map { alert, isOwed in
             var record: Record = Record(alert, isFiring: false, at: now)
             record.hasArrived = true
-            if !isOwed { (record.need, record.acceptedAt, record.firstAcceptedAt, record.isConfirmed) = (nil, now, now, true) }
+            if !isOwed {
+                record.need = nil
+                record.acceptedAt = now
+                record.firstAcceptedAt = now
+                record.isConfirmed = true
+            }
             return record
         }
         guard !unknown.isEmpty else { return }
@@ -163,7 +184,10 @@ struct Outbox: Sendable {
     /// Call this when Alertmanager accepts posts again. The failures were not caused by particular alerts, so the batch sizes and retry
     /// times are reset.
     mutating func recovered(at now: MonotonicInstant) {
-        for position in records.indices { (records[position].company, records[position].retryAt) = (Self.batchSize, now) }
+        for position in records.indices {
+            records[position].company = Self.batchSize
+            records[position].retryAt = now
+        }
         renew(at: now)
     }
 
@@ -221,7 +245,8 @@ struct Outbox: Sendable {
         }
         ready.sort { ($0.rank, $1.company, $0.retryAt, $0.position) < ($1.rank, $0.company, $1.retryAt, $1.position) }
         guard let first = ready.first else { return [] }
-        var (batch, bytes): ([Record], Int) = ([], 0)
+        var batch: [Record] = []
+        var bytes: Int = 0
         for next in ready.prefix(first.company) {
             bytes += records[next.position].alert.bytes
             let isAlike: Bool = next.company == first.company && records[next.position].isCritical == records[first.position].isCritical
@@ -238,14 +263,17 @@ struct Outbox: Sendable {
             guard record.isFiring == sent.isFiring, !record.isUndecided else { return }
             record.firstAcceptedAt = record.firstAcceptedAt ?? now
             record.need = record.alert == sent.alert ? nil : .renewal
-            (record.acceptedAt, record.trouble, record.company) = (record.acceptedAt ?? now, nil, Self.batchSize)
+            record.acceptedAt = record.acceptedAt ?? now
+            record.trouble = nil
+            record.company = Self.batchSize
         }
     }
 
     mutating func failed(_ batch: [Record], _ cause: String, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         land(batch) { record, _ in
             record.retryAt = batch.count == 1 && record.trouble != nil ? now + Self.retryInterval : now
-            (record.trouble, record.company) = (Trouble(cause, since: startedAt, after: record.trouble), (batch.count + 1) / 2)
+            record.trouble = Trouble(cause, since: startedAt, after: record.trouble)
+            record.company = (batch.count + 1) / 2
         }
     }
 
@@ -266,7 +294,8 @@ struct Outbox: Sendable {
     ///
     /// - Returns: the listed alerts that have no record.
     mutating func readBack(_ listed: [Alert], startedAt: MonotonicInstant) -> [Alert] {
-        var (isListed, unknown): ([Bool], [Alert]) = (records.map { _ in false }, [])
+        var isListed: [Bool] = records.map { _ in false }
+        var unknown: [Alert] = []
         for alert in listed {
             if let position = position(of: alert) { isListed[position] = true } else { unknown.append(alert) }
         }
@@ -274,7 +303,8 @@ struct Outbox: Sendable {
             if isListed[position] { records[position].hasArrived = true }
             guard let acceptedAt = records[position].acceptedAt, acceptedAt <= startedAt else { continue }
             if isListed[position] == records[position].isFiring {
-                (records[position].isConfirmed, records[position].misses) = (true, 0)
+                records[position].isConfirmed = true
+                records[position].misses = 0
             } else {
                 records[position].misses += 1
                 records[position].sendAgain()

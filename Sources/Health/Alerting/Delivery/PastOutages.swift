@@ -69,7 +69,8 @@ struct PastOutages: Sendable {
     }
 
     private static func ofTargets(_ rules: AlertRules, at time: ClusterTime) -> [Page] {
-        let (view, sender): (ClusterHealthView, AlertSender) = (rules.annotator.view, rules.sender)
+        let view: ClusterHealthView = rules.annotator.view
+        let sender: AlertSender = rules.sender
         let closed: [ClosedPage] = view.closedPagesOfTargets(holds: PageHolds(usual: sender.hold))
         let firing: [Outage.Details] = rules.annotator.outages.targets.map(\.details).filter { $0.page != nil }
         // Sorted by incident, and within an incident with the latest end first.
@@ -84,8 +85,8 @@ struct PastOutages: Sendable {
         let pages: [Page] = closed.compactMap { one in
             guard let page = one.details.page else { return nil }
             let position: Int? = view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
-            let (target, title): (Target, String) =
-                position.map { (view.targetSet.targets[$0], rules.annotator.titles[$0]) } ?? (page.subject, page.subject.name)
+            let target: Target = position.map { view.targetSet.targets[$0] } ?? page.subject
+            let title: String = position.map { rules.annotator.titles[$0] } ?? page.subject.name
             return Page(
                 alert: sender.serverDown(target, title, one.details, page), postedAt: page.dueAt,
                 earlyEnd: earlyEnd(in: one.details.incident, closedAt: one.closedAt))

@@ -32,7 +32,10 @@ struct Backlog: Sendable {
         func isBusy(at now: MonotonicInstant) -> Bool { requestSeconds >= (Double(fewest) - 0.25) * ((now - since) / .seconds(1)) }
     }
 
-    init(leftOver: Int64 = 0) { (self.leftOver, unfinished) = (leftOver, leftOver) }
+    init(leftOver: Int64 = 0) {
+        self.leftOver = leftOver
+        unfinished = leftOver
+    }
 
     /// - Parameter hasOneDestination: whether a single URL or address uses the counter. With several, a busy destination could hide that
     ///   another one hangs.
@@ -40,7 +43,8 @@ struct Backlog: Sendable {
         -> State
     {
         // Lower `leftOver` only once two reads in a row show fewer unfinished notifications, because a scrape is not atomic.
-        (leftOver, unfinished) = (min(leftOver, max(unfinished, count)), count)
+        leftOver = min(leftOver, max(unfinished, count))
+        unfinished = count
         let open: Int64 = count - leftOver
         // If a request has failed, begin a new `Stretch`. The notification is then unfinished because it waits for its retry, not because
         // it hangs.
@@ -48,7 +52,8 @@ struct Backlog: Sendable {
             stretch = open > 0 ? Stretch(since: now, fewest: open) : nil
             return open > 0 ? .undecided : .clear
         }
-        (longer.fewest, longer.requestSeconds) = (min(longer.fewest, open), longer.requestSeconds + change.requestSeconds)
+        longer.fewest = min(longer.fewest, open)
+        longer.requestSeconds += change.requestSeconds
         if change.successes > 0 { longer.succeededAt = now }
         stretch = longer
         guard longer.since + CounterHistory.tolerated <= now else { return .undecided }

@@ -48,12 +48,17 @@ struct CounterHistory: Sendable {
     init(_ key: NotificationCounters.Key) { self.key = key }
 
     /// Resets the tracking of unfinished notifications. Call this at the first read, and after Alertmanager has restarted or reloaded.
-    mutating func begin(leftOver: Int64) { (backlog, retries, recent) = (Backlog(leftOver: leftOver), nil, [leftOver]) }
+    mutating func begin(leftOver: Int64) {
+        backlog = Backlog(leftOver: leftOver)
+        retries = nil
+        recent = [leftOver]
+    }
 
     /// Adopts a streak of failures that another node has seen. The streak raises no alert by itself, but the next failure continues it.
     mutating func inherit(since: MonotonicInstant, lastAt: MonotonicInstant) {
         let streak: Streak = Streak(since: since, lastAt: max(lastAt, lasting?.lastAt ?? lastAt), isFailing: false)
-        (acute, lasting) = (streak, streak)
+        acute = streak
+        lasting = streak
     }
 
     /// - Parameter counted: the counter's increase since the previous read, or nil at the first read.
@@ -77,14 +82,17 @@ struct CounterHistory: Sendable {
         if change.abandoned > 0 || acute?.isFailing == true { retries?.former = nil }
         if change.successes > 0 { retries?.haveSucceeded = true }
         if let ended = retries, ended.seemOver, ended.haveSucceeded || ended.former == nil, !hasFailed {
-            (acute, lasting) = ended.former ?? (acute, lasting)
+            if let former = ended.former { (acute, lasting) = former }
             retries = nil
         }
         retries?.seemOver = isClear
     }
 
     mutating func expire(quietTime: Duration, at now: MonotonicInstant) {
-        if let last = acute?.lastAt, last + quietTime <= now { (acute, retries) = (nil, nil) }
+        if let last = acute?.lastAt, last + quietTime <= now {
+            acute = nil
+            retries = nil
+        }
         if let last = lasting?.lastAt, last + max(quietTime, Self.warningLasts) <= now { lasting = nil }
     }
 
@@ -109,6 +117,7 @@ struct CounterHistory: Sendable {
             let since: MonotonicInstant = streak?.since ?? start
             return Streak(since: since, lastAt: now, isFailing: since + Self.tolerated <= end)
         }
-        (acute, lasting) = (extended(acute), extended(lasting))
+        acute = extended(acute)
+        lasting = extended(lasting)
     }
 }

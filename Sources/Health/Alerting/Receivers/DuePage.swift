@@ -27,6 +27,7 @@ struct DuePage: Sendable {
         }
         guard let newest = times.max(), newest > former?.wall.milliseconds ?? .min else { return nil }
         wall = WallTime(milliseconds: newest)
-        (dueAt, listedAt) = (now + .milliseconds(-wall.age(at: clock)), now)
+        dueAt = now + .milliseconds(-wall.age(at: clock))
+        listedAt = now
     }
 }

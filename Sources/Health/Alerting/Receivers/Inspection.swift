@@ -9,7 +9,9 @@ public struct Inspection: Equatable, Sendable {
     public var routing: Routing?
 
     public init(counters: Result<NotificationCounters, DeliveryFailure>, roles: ReceiverRoles? = nil, gossip: Gossip? = nil) {
-        (self.counters, self.roles, self.gossip) = (counters, roles, gossip)
+        self.counters = counters
+        self.roles = roles
+        self.gossip = gossip
     }
 }
 
@@ -18,7 +20,10 @@ public struct Gossip: Equatable, Sendable {
     private let name: String
     private let peers: [String]
 
-    public init(name: String, peers: [String]) { (self.name, self.peers) = (name, peers) }
+    public init(name: String, peers: [String]) {
+        self.name = name
+        self.peers = peers
+    }
 
     /// The same Alertmanager without its peers.
     var alone: Gossip { Gossip(name: name, peers: []) }

@@ -14,8 +14,12 @@ public struct ReceiverRoles: Equatable, Sendable {
 
     public init(all: [Routing.Receiver], paging: [String], owners: [String], switches: [String], pageWait: Duration, pageInterval: Duration)
     {
-        (self.all, self.paging, self.owners, self.switches) = (all, paging, owners, switches)
-        (self.pageWait, self.pageInterval) = (pageWait, pageInterval)
+        self.all = all
+        self.paging = paging
+        self.owners = owners
+        self.switches = switches
+        self.pageWait = pageWait
+        self.pageInterval = pageInterval
     }
 
     /// The counter keys of the named receivers, one for each integration of each receiver.

@@ -16,7 +16,10 @@ struct ReceiverSite: Sendable {
 
     static let shortestQuietTime: Duration = .seconds(90)
 
-    init(at now: MonotonicInstant) { (knownSince, readAt) = (now, now) }
+    init(at now: MonotonicInstant) {
+        knownSince = now
+        readAt = now
+    }
 
     /// - Parameter isSteady: whether Alertmanager has kept accepting posts, so that a failed read cannot be due to a restart.
     mutating func take(_ inspection: Inspection, isSteady: Bool, at now: MonotonicInstant) {
@@ -25,10 +28,15 @@ struct ReceiverSite: Sendable {
         switch inspection.counters {
         case .failure(let cause):
             unread = Trouble(cause.text, since: now, after: unread)
-            if isSteady, unread?.lasting(at: now) != nil { (counters, histories) = (nil, []) }
+            if isSteady, unread?.lasting(at: now) != nil {
+                counters = nil
+                histories = []
+            }
         case .success(let read):
             take(read, at: now)
-            (counters, unread, readAt) = (read, nil, now)
+            counters = read
+            unread = nil
+            readAt = now
         }
         let quietTime: Duration = quietTime
         histories = histories.filter { roles?.receivers(of: $0.key).isEmpty != true }.suffix(NotificationCounters.maximumCounts)

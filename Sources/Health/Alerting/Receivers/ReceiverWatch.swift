@@ -29,7 +29,8 @@ struct ReceiverWatch: Sendable {
     private static let longestWithoutPing: Duration = .seconds(45)
 
     init(alertmanagers: Int, at now: MonotonicInstant) {
-        (sites, startedAt) = (Array(repeating: ReceiverSite(at: now), count: alertmanagers), now)
+        sites = Array(repeating: ReceiverSite(at: now), count: alertmanagers)
+        startedAt = now
         peers = Array(repeating: Peer(), count: alertmanagers)
     }
 

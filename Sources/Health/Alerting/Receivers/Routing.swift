@@ -46,7 +46,8 @@ public struct Routing: Equatable, Sendable {
         /// The routes at which an alert with the `known` labels can end, for any values of `outageLabels`.
         fileprivate func possibleLeaves(for known: [Target.Label]) -> [Route] {
             guard accepts(known) != false else { return [] }
-            var (found, isTaken): ([Route], Bool) = ([], false)
+            var found: [Route] = []
+            var isTaken: Bool = false
             for child in children {
                 found += child.possibleLeaves(for: known)
                 guard child.accepts(known) == true else { continue }
@@ -69,7 +70,9 @@ public struct Routing: Equatable, Sendable {
 
         /// - Parameter items: the integration of each configured item, or nil if each integration has one item.
         public init(name: String, integrations: [String], skippingResolves: [String] = [], items: [String]? = nil) {
-            (self.name, self.integrations, self.skippingResolves) = (name, integrations, skippingResolves)
+            self.name = name
+            self.integrations = integrations
+            self.skippingResolves = skippingResolves
             self.items = items ?? integrations
         }
 
@@ -88,7 +91,10 @@ public struct Routing: Equatable, Sendable {
     /// old values of those two when its target is edited.
     static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
 
-    public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
+    public init(root: Route, receivers: [Receiver]) {
+        self.root = root
+        self.receivers = receivers
+    }
 
     /// The longest time between two notifications about one of these alerts, if nothing changes.
     public func repeatInterval(of alerts: [Alert]) -> Duration? {

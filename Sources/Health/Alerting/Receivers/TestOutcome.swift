@@ -46,13 +46,17 @@ public struct TestOutcome: Sendable {
         /// - Parameter isExact: false if a receiver has `send_resolved: false`. A resolved notification that it skips, such as that of an
         ///   earlier test, counts as `unfinished` for ever.
         mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
-            if successes.take(change) { (mayHaveWorked, hasWorked) = (true, hasWorked || wasDue) }
+            if successes.take(change) {
+                mayHaveWorked = true
+                hasWorked = hasWorked || wasDue
+            }
             wasDue = isDue
             successCount += change.successes
             unfinished = max(0, unfinished + change.unfinished)
             let isInFlight: Bool = unfinished > 0 && (isExact || change.successes == 0)
             let allowed: Duration = change.failures > 0 ? TestOutcome.retrying : TestOutcome.hanging
-            (deadline, unfinished) = isInFlight ? (min(deadline ?? elapsed + allowed, elapsed + allowed), unfinished) : (nil, 0)
+            deadline = isInFlight ? min(deadline ?? elapsed + allowed, elapsed + allowed) : nil
+            if !isInFlight { unfinished = 0 }
             hasFailed = hasFailed || change.abandoned > 0 || deadline.map { $0 <= elapsed } == true
         }
     }

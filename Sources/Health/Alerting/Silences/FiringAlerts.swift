@@ -39,7 +39,8 @@ public struct FiringAlerts: Sendable {
     /// belong to this cluster, with two exceptions: its `cluster` or `job` differs from `--alert.label`, or it reports an outage that the
     /// view does not have.
     private static func belongs(_ alert: Alert, to due: DueAlerts) -> Bool {
-        let (labels, sender): ([Target.Label], AlertSender) = (alert.labels, due.sender)
+        let labels: [Target.Label] = alert.labels
+        let sender: AlertSender = due.sender
         if let id = labels.value(of: sender.ownOrRules.name) { return id == sender.clusterID }
         let isOther: Bool = ["cluster", "job"].contains { name in
             !labels[name].isEmpty && !sender.labels[name].isEmpty && labels[name] != sender.labels[name]

@@ -20,7 +20,10 @@ public struct Silence: Equatable, Sendable {
         var isEqual: Bool
 
         public init(name: String, value: String, isRegex: Bool = false, isEqual: Bool = true) {
-            (self.name, self.value, self.isRegex, self.isEqual) = (name, value, isRegex, isEqual)
+            self.name = name
+            self.value = value
+            self.isRegex = isRegex
+            self.isEqual = isEqual
         }
     }
 
@@ -28,7 +31,12 @@ public struct Silence: Equatable, Sendable {
         id: String = "", matchers: [Matcher] = [], author: String, comment: String, start: Timestamp = Timestamp(milliseconds: 0),
         end: Timestamp
     ) {
-        (self.id, self.matchers, self.author, self.comment, self.start, self.end) = (id, matchers, author, comment, start, end)
+        self.id = id
+        self.matchers = matchers
+        self.author = author
+        self.comment = comment
+        self.start = start
+        self.end = end
     }
 
     /// The targets, members or other subjects that the silence is limited to. Nil unless a matcher lists them literally.
@@ -67,7 +75,8 @@ extension Silence.Matcher {
     /// The literal values that the matcher compares with. Nil if its pattern is more than a list of alternatives.
     var literals: [String]? {
         guard isRegex else { return [value] }
-        var (found, isEscaped): ([String], Bool) = ([""], false)
+        var found: [String] = [""]
+        var isEscaped: Bool = false
         for scalar in value.unicodeScalars {
             if !isEscaped, scalar == "\\" {
                 isEscaped = true

@@ -7,7 +7,8 @@ struct SilenceFilter {
     private let start: WallTime
 
     init(_ silence: Silence, compile: LabelFilter.Compiler) {
-        (tests, start) = (LabelFilter(silence.matchers, compile: compile).tests, WallTime(milliseconds: silence.start.milliseconds))
+        tests = LabelFilter(silence.matchers, compile: compile).tests
+        start = WallTime(milliseconds: silence.start.milliseconds)
     }
 
     /// The alerts that the silence covers, as far as the view can tell.
@@ -28,7 +29,8 @@ struct SilenceFilter {
         let isOutage: Bool = alert.name?.isOutage ?? false
         var times: [LabelFilter.Test] = []
         for test in tests {
-            let (name, value): (String, String) = (test.matcher.name, alert.labels[test.matcher.name])
+            let name: String = test.matcher.name
+            let value: String = alert.labels[test.matcher.name]
             if test.accepts(value) { continue }
             guard test.matcher.isEqual else { return false }
             if name == "since" || name == "incident" {

@@ -67,7 +67,8 @@ public struct SilencePlan: Equatable, Sendable {
 
     /// Removes the steps that are already done, because another Alertmanager has meanwhile passed the same changes on to this one.
     public mutating func subtract(changesFrom before: [Silence], to after: [Silence]) {
-        let (old, active): ([String], [String]) = (before.map(\.id).sorted(), after.map(\.id).sorted())
+        let old: [String] = before.map(\.id).sorted()
+        let active: [String] = after.map(\.id).sorted()
         creations.removeAll { wanted in after.contains { old.position(of: $0.id) == nil && $0.isCopy(of: wanted) } }
         endings.removeAll { active.position(of: $0) == nil }
     }

@@ -15,8 +15,10 @@ public struct SilenceScope: Sendable {
 
     /// Creates the scope of some targets, or of a member.
     public init(_ names: [String], in view: ClusterHealthView) {
-        let (sorted, targets): ([String], [Target]) = (names.distinct, view.targetSet.targets)
-        (self.names, alertName) = (sorted, nil)
+        let sorted: [String] = names.distinct
+        let targets: [Target] = view.targetSet.targets
+        self.names = sorted
+        alertName = nil
         isAllTargets = !targets.isEmpty && targets.allSatisfy { sorted.position(of: $0.name) != nil }
         pagedNames = targets.indices.compactMap { position in
             sorted.position(of: targets[position].name).flatMap { _ in view.outage(ofTargetAt: position)?.page?.subject.name }
@@ -28,7 +30,8 @@ public struct SilenceScope: Sendable {
     /// people. The check is rough: any name that begins with `Quorum` passes, except those of the heartbeat and `QuorumWatchdog`.
     public init?(alertName: String) {
         guard alertName.hasPrefix("Quorum"), alertName != Alert.Name.heartbeat.rawValue, alertName != "QuorumWatchdog" else { return nil }
-        (names, self.alertName) = ([], alertName)
+        names = []
+        self.alertName = alertName
     }
 
     func includes(_ subject: Alert.Subject) -> Bool {

@@ -49,7 +49,8 @@ public struct SilenceSummary: Sendable {
             var document: SilenceDocument = SilenceDocument(
                 id: silence.id, author: Self.shown(silence.author), reason: Self.shown(silence.comment), until: silence.end)
             let owners: [String] = subjects.map(\.owner).filter { !$0.isEmpty }.map(due.presentName).distinct
-            (document.alerts, document.count) = (subjects.map(\.name).distinct, owners.count)
+            document.alerts = subjects.map(\.name).distinct
+            document.count = owners.count
             document.titles = owners.prefix(Self.maximumTitles).map(title)
             let missing: [String] = zip(listings, silenced).filter { _, own in subjects.contains { own.position(of: $0) == nil } }.map(
                 \.0.url)

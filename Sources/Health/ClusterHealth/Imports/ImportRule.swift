@@ -33,7 +33,8 @@ struct ImportRule {
         if memberNames.contains(target.name) { return .nameTaken }
         guard let found = byName.position(of: target.name, by: { targetSet.targets[$0].name }) else { return .new }
         let position = byName[found]
-        let (known, row) = (targetSet.targets[position], targetSet.rows[position])
+        let known = targetSet.targets[position]
+        let row = targetSet.rows[position]
         guard row.isImported else { return known.hasSameProbe(as: target) ? .inFiles : .nameTaken }
         let others = row.listing.current & ~bit
         guard known.hasSameProbe(as: target) else { return others == 0 ? .replaces(position) : .nameTaken }

@@ -46,7 +46,8 @@ public struct SourcePlanner: Equatable, Sendable {
         for var source in targetSet.sources where !source.isStale {
             let last = polls.last { $0.source == source.name }?.at ?? leadingSince
             guard now >= last + max(source.interval * 3, SourcePlanner.shortestSilence) else { continue }
-            (source.failure, source.since) = ("no node polls it", wallTime)
+            source.failure = "no node polls it"
+            source.since = wallTime
             var change = TargetSetChange()
             change.source = source
             return change

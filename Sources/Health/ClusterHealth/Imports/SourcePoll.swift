@@ -62,7 +62,10 @@ public struct SourceReport: Equatable, Sendable {
             failure = "its list exceeds \(TargetList.maximumTargets) targets or \(TargetList.maximumBytes) bytes of text"
         case .listed(let list): compare(list, with: targetSet, members)
         }
-        if poll.isPartial { (missing, missingWithJob) = ([], []) }
+        if poll.isPartial {
+            missing = []
+            missingWithJob = []
+        }
     }
 
     private mutating func compare(_ list: TargetList, with targetSet: TargetSet, _ members: Membership?) {

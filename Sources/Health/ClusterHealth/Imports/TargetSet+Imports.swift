@@ -12,7 +12,10 @@ extension TargetSet {
         var change = TargetSetChange()
         // Update `failure` only when the source becomes stale or recovers. Error texts differ between nodes and attempts, so each failed
         // poll would otherwise change the target set.
-        if source.isStale != (report.failure != nil) { (source.failure, source.since) = (report.failure, wallTime) }
+        if source.isStale != (report.failure != nil) {
+            source.failure = report.failure
+            source.since = wallTime
+        }
         if report.failure == nil {
             source.intervalMilliseconds = report.intervalMilliseconds
             let listed = list(report.listed, by: source, members, &change)
@@ -53,7 +56,8 @@ extension TargetSet {
     private func list(_ list: TargetList, by source: TargetSource, _ members: Membership?, _ change: inout TargetSetChange) -> [Int] {
         guard !list.targets.isEmpty else { return [] }
         let rule = ImportRule(self, members: members, bit: source.bit)
-        var (known, new): ([Int], [Target]) = ([], [])
+        var known: [Int] = []
+        var new: [Target] = []
         for target in list.targets {
             switch rule.relation(for: target) {
             case .inFiles, .nameTaken: break

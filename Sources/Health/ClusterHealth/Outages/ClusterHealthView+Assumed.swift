@@ -39,12 +39,14 @@ extension ClusterHealthView {
                     verdictWall: open.start, heldSince: began)
             }
             if track.totals(since: track.spans.end - 1, now: ledger.timeline.now).maintenance > 0 {
-                (details.heldSince, details.followsMaintenance) = (ago(ledger.timeline.now - track.spans.end), true)
+                details.heldSince = ago(ledger.timeline.now - track.spans.end)
+                details.followsMaintenance = true
             }
         } else if !isDown {
             return nil
         }
-        (details.isAssumed, details.lastReason) = (true, nil)
+        details.isAssumed = true
+        details.lastReason = nil
         return details
     }
 

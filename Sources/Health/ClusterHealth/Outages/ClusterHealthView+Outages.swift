@@ -38,7 +38,8 @@ extension ClusterHealthView {
     mutating func keepOutageDetails(_ holds: PageHolds?) {
         if holds == nil, keepsOutageDetails { uptime?.dropDetails() }
         guard let holds, !keepsOutageDetails else { return }
-        let (members, targets): ([ClosedPage], [ClosedPage]) = (closedPagesOfMembers(holds: holds), closedPagesOfTargets(holds: holds))
+        let members: [ClosedPage] = closedPagesOfMembers(holds: holds)
+        let targets: [ClosedPage] = closedPagesOfTargets(holds: holds)
         uptime?.nodes.closedPages = members.sorted { $0.closedAt < $1.closedAt }
         uptime?.targets.closedPages = targets.sorted { $0.closedAt < $1.closedAt }
         store(OpenOutages(undecided: self))

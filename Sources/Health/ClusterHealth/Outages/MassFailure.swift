@@ -56,7 +56,8 @@ extension MassFailure {
             else { return nil }
             incident = latest
         }
-        (down, all) = (overview.count(.down) + unknown, rows.count - overview.count(.maintenance))
+        down = overview.count(.down) + unknown
+        all = rows.count - overview.count(.maintenance)
         isCritical = alerting.contains { overview.targetSet.targets[$0.position].isCritical }
     }
 }

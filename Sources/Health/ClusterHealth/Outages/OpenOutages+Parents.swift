@@ -10,7 +10,8 @@ extension OpenOutages {
     /// For each item of `targets`, the positions of the targets whose pages are held back by that item's outage. These targets
     /// depend on the item directly or indirectly.
     public func waiting(in targetSet: TargetSet) -> [[Int]] {
-        var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
+        var waiting: [[Int]] = targets.map { _ in [] }
+        var roots: [Int] = Array(targets.indices)
         for index in parentsFirst(in: targetSet) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
             guard let parent = targetSet.dependencies.parent(of: targets[index].position).flatMap(self.index(of:)) else { continue }
             roots[index] = roots[parent]

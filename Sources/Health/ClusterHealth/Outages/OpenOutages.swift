@@ -79,7 +79,8 @@ public struct OpenOutages: Equatable, Sendable {
             guard outage.page == nil else { return }
             let overdue: UInt64 = outage.isAssumed ? time.millisecondsSince(outage.heldSince) - rule.hold(of: outage, situation) : 0
             let dueAt: WallTime = WallTime(milliseconds: wall.milliseconds &- Int64(clamping: overdue))
-            (outage.page, outage.isUnconfirmed) = (Outage.Page(of: subject, since: since(), dueAt: dueAt), false)
+            outage.page = Outage.Page(of: subject, since: since(), dueAt: dueAt)
+            outage.isUnconfirmed = false
         }
         for (id, row) in view.rows {
             guard var outage = members[id] else { continue }
@@ -139,7 +140,8 @@ public struct OpenOutages: Equatable, Sendable {
             formerNames.isEmpty ? [] : targetSet.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
         for index in targets.indices {
             guard var page = targets[index].details.page else { continue }
-            let (target, former): (Target, Target) = (targetSet.targets[targets[index].position], page.subject)
+            let target: Target = targetSet.targets[targets[index].position]
+            let former: Target = page.subject
             if taken.position(of: former.name) != nil { page.subject.name = target.name }
             if target.routingLabels != former.routingLabels {
                 page.subject.labels = (target.routingLabels + former.labels.filter(\.isSetting)).sorted { $0.name < $1.name }

@@ -74,7 +74,8 @@ extension Outage {
 
         public init(of target: Target, since: WallTime, dueAt: WallTime) {
             subject = Target(name: target.name, address: target.address, labels: target.withoutChecks.labels)
-            (self.since, self.dueAt) = (since, dueAt)
+            self.since = since
+            self.dueAt = dueAt
         }
     }
 }

@@ -18,13 +18,18 @@ extension Outage.Details {
         let bits: Int64 = reader.number()
         func has(_ flag: Int64) -> Bool { (bits >> flag) & 1 == 1 }
         since = reader.wall(near: former?.since)
-        (incident, verdictWall) = (reader.wall(near: since), reader.wall(near: since))
+        incident = reader.wall(near: since)
+        verdictWall = reader.wall(near: since)
         verdictAt = reader.time(near: former?.verdictAt)
         heldSince = reader.time(near: verdictAt)
         reason = reader.text(like: former?.reason)
         let wait: Int = Int(reader.number(atMost: Int64(PageWait.allCases.count)))
         self.wait = wait == 0 ? nil : PageWait.allCases[wait - 1]
-        (isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased) = (has(0), has(1), has(2), has(3), has(4))
+        isAssumed = has(0)
+        followsMaintenance = has(1)
+        isUnconfirmed = has(2)
+        isCovered = has(3)
+        isReleased = has(4)
         isBehind = has(9)
         isIndependent = has(10)
         hasWaitedLong = has(11)
@@ -74,7 +79,8 @@ extension Outage.Details {
 
 extension ClosedPage {
     init(from reader: inout PackedReader, after former: ClosedPage?) {
-        (owner, closedAt) = (reader.word(), reader.time(near: former?.closedAt))
+        owner = reader.word()
+        closedAt = reader.time(near: former?.closedAt)
         details = Outage.Details(from: &reader, after: former?.details)
     }
 
@@ -87,7 +93,10 @@ extension ClosedPage {
 
 extension MassFailure {
     init(from reader: inout PackedReader) {
-        (incident, down, all, isCritical) = (reader.wall(near: nil), Int(reader.number()), Int(reader.number()), reader.number() == 1)
+        incident = reader.wall(near: nil)
+        down = Int(reader.number())
+        all = Int(reader.number())
+        isCritical = reader.number() == 1
         closedAt = reader.number() == 1 ? reader.time(near: nil) : nil
     }
 

@@ -36,8 +36,10 @@ extension OutageRound {
 extension OutageRound.Observation {
     /// What most probers see of a target that is down. Nil if too few probers can tell, or if the verdict "up" is about to follow.
     fileprivate init?(of target: TargetID, _ details: Outage.Details, in reports: [TargetReport], _ set: ProberSet) {
-        var (reaching, outdated): (Int, Int) = (0, 0)
-        var (recoveries, problems): ([Int32], [TargetProblem]) = ([], [])
+        var reaching: Int = 0
+        var outdated: Int = 0
+        var recoveries: [Int32] = []
+        var problems: [TargetProblem] = []
         for report in reports where report.covers(target) {
             guard let exception = report.exception(for: target) else {
                 reaching += 1

@@ -24,7 +24,10 @@ public struct OutageRound: Equatable, Sendable {
         public let target: TargetID
         public let observation: Observation
 
-        public init(_ target: TargetID, _ observation: Observation) { (self.target, self.observation) = (target, observation) }
+        public init(_ target: TargetID, _ observation: Observation) {
+            self.target = target
+            self.observation = observation
+        }
     }
 
     public enum Observation: Equatable, Sendable {
@@ -37,5 +40,8 @@ public struct OutageRound: Equatable, Sendable {
     /// The most notes in one round. Further notes wait for the next round.
     public static let maximumNotes: Int = 2_000
 
-    public init(holds: PageHolds, notes: [Note] = []) { (self.holds, self.notes) = (holds, notes) }
+    public init(holds: PageHolds, notes: [Note] = []) {
+        self.holds = holds
+        self.notes = notes
+    }
 }

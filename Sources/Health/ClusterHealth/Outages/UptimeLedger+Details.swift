@@ -31,7 +31,10 @@ extension UptimeLedger {
             var details = tracks[index].details
         else { return }
         switch note.observation {
-        case .fails(let reason): (details.lastReason, details.recoveredAt, details.isUnconfirmed) = (reason, nil, false)
+        case .fails(let reason):
+            details.lastReason = reason
+            details.recoveredAt = nil
+            details.isUnconfirmed = false
         case .responds(let tenths): details.recoveredAt = (timeline.now - 100 * Int64(tenths)).packable
         }
         tracks[index].details = details

@@ -29,7 +29,8 @@ public struct MaintenanceEnding: Equatable, Sendable {
         let all: [MaintenancePlan] = targetSet.schedule.plans.filter {
             !$0.isRecurring && $0.start < $0.end && $0.subject.isSame(as: subject)
         }
-        let (waiting, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
+        let waiting: [MaintenancePlan] = all.filter { $0.given == nil }
+        let running: [MaintenancePlan] = all.filter { $0.given != nil }
         let chosen: [Int] = targetSet.targets.indices.filter { subject.covers(targetSet.targets[$0]) }
         let named: Membership.Member? = members?.members.first { subject == .member($0.id) }
         // Check the time, because a member's maintenance stays in the Raft configuration after it has expired.

@@ -53,7 +53,11 @@ public struct MaintenancePlan: Equatable, Sendable {
     static let toleranceMilliseconds: UInt64 = 400
 
     public init(subject: Subject, start: WallTime, end: WallTime, reason: String, isRecurring: Bool = false) {
-        (self.subject, self.start, self.end, self.reason, self.isRecurring) = (subject, start, end, reason, isRecurring)
+        self.subject = subject
+        self.start = start
+        self.end = end
+        self.reason = reason
+        self.isRecurring = isRecurring
     }
 
     public func covers(_ target: Target) -> Bool { subject.covers(target) }

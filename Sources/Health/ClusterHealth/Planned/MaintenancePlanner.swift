@@ -48,7 +48,8 @@ public struct MaintenancePlanner: Equatable, Sendable {
     }
 
     private static func step(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
-        let (targetSet, members): (TargetSet, [Membership.Member]) = (view.targetSet, view.membership?.members ?? [])
+        let targetSet: TargetSet = view.targetSet
+        let members: [Membership.Member] = view.membership?.members ?? []
         let given: [Membership.Maintenance] = targetSet.schedule.plans.compactMap(\.given)
         var after: MaintenanceSchedule = targetSet.schedule
         after.plans = after.plans.compactMap { advance($0, in: view, time: time, wall: wall) }
@@ -68,7 +69,8 @@ public struct MaintenancePlanner: Equatable, Sendable {
         change.maintained = zip(targetSet.rows, targetSet.targets).compactMap { row, target in
             let current: Membership.Maintenance? = targetSet.maintenance(of: row.id, at: time)
             guard current.map(given.contains) ?? true else { return nil }
-            let (exemption, key): (WallTime?, UInt64) = (after.exemption(of: target), NameKey.of(target.name))
+            let exemption: WallTime? = after.exemption(of: target)
+            let key: UInt64 = NameKey.of(target.name)
             let next: Membership.Maintenance? = running.first { plan in
                 if let exemption, plan.start <= exemption { return false }
                 return plan.includes(target, key: key)

@@ -18,7 +18,10 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         /// The start of the latest plan from which the target is exempt.
         public var start: WallTime
 
-        public init(name: UInt64, start: WallTime) { (self.name, self.start) = (name, start) }
+        public init(name: UInt64, start: WallTime) {
+            self.name = name
+            self.start = start
+        }
     }
 
     /// The most plans that operators may have. Together with the limits on windows and labels, this keeps the largest change within one log
@@ -31,7 +34,10 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     /// the maintenance file is down.
     public static let occurrencesAhead: Int = 2
 
-    public init(plans: [MaintenancePlan] = [], exemptions: [Exemption] = []) { (self.plans, self.exemptions) = (plans, exemptions) }
+    public init(plans: [MaintenancePlan] = [], exemptions: [Exemption] = []) {
+        self.plans = plans
+        self.exemptions = exemptions
+    }
 
     /// The plans that have not begun.
     public var upcoming: [MaintenancePlan] { plans.filter { $0.given == nil && $0.start < $0.end } }

@@ -33,7 +33,8 @@ extension ClusterHealthView {
     private func coverage(of group: ProberGroup) -> ProberCoverage {
         let set: ProberSet = ProberSet(names: group.names, in: membership)
         func names(where isWanted: (NodeID) -> Bool) -> [String] { set.voters.filter(isWanted).compactMap { rows[$0]?.name }.sorted() }
-        let (present, down): ([String], [String]) = (names { rows[$0]?.isUp != false }, names { rows[$0]?.isUp == false })
+        let present: [String] = names { rows[$0]?.isUp != false }
+        let down: [String] = names { rows[$0]?.isUp == false }
         let troubled: [String] = names { rows[$0]?.isUp != false && targetSet.warnings.probers[$0] != nil }
         let isLacking: Bool =
             present.count < set.fewest

@@ -49,7 +49,8 @@ extension ClusterHealthView {
                 && targetSet.maintenance(of: row.id, at: time) == nil
         }
         guard !positions.isEmpty else { return nil }
-        var (reasons, unplanned): ([String], Int) = ([], 0)
+        var reasons: [String] = []
+        var unplanned: Int = 0
         for name in coverage.lost {
             let voter: (id: NodeID, value: MemberRow)? = rows.first { $1.name == name && $1.role == .voter }
             if voter?.value.state != .maintenance { unplanned += 1 }

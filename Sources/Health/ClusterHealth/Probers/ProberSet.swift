@@ -20,7 +20,9 @@ public struct ProberSet: Equatable, Sendable {
 
     /// - Parameter names: the names of the probers, or nil for all voters.
     public init(names: [String]?, in members: Membership?) {
-        var (voters, bits, count): ([NodeID], UInt8, Int) = ([], 0, 0)
+        var voters: [NodeID] = []
+        var bits: UInt8 = 0
+        var count: Int = 0
         for member in members?.members ?? [] where member.role == .voter {
             if names?.contains(member.name) ?? true {
                 voters.append(member.id)
@@ -28,7 +30,8 @@ public struct ProberSet: Equatable, Sendable {
             }
             count += 1
         }
-        (self.voters, self.bits) = (voters, bits)
+        self.voters = voters
+        self.bits = bits
         fewest = (names?.count ?? count) == 1 ? 1 : 2
         isAll = voters.count == count && (fewest == 1) == (count == 1)
     }

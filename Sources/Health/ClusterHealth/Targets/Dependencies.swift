@@ -24,10 +24,12 @@ public struct Dependencies: Equatable, Sendable {
         depths = targets.map { _ in 0 }
         var isVisited: [Bool] = targets.map { _ in false }
         for start in targets.indices {
-            var (path, next): ([Int], Int?) = ([], start)
+            var path: [Int] = []
+            var next: Int? = start
             while let position = next, !isVisited[position] {
                 path.append(position)
-                (isVisited[position], next) = (true, parents[position])
+                isVisited[position] = true
+                next = parents[position]
             }
             for position in path.drop(while: { $0 != next }) {
                 parents[position] = nil

@@ -8,11 +8,15 @@ public struct ListDigest: Hashable, Sendable {
     /// The SHA-256 of the list. Old stores lack it. So some replicas may have the field while others do not.
     public var sha256: [UInt8]?
 
-    public init(checksum: UInt64, sha256: [UInt8]? = nil) { (self.checksum, self.sha256) = (checksum, sha256) }
+    public init(checksum: UInt64, sha256: [UInt8]? = nil) {
+        self.checksum = checksum
+        self.sha256 = sha256
+    }
 
     /// - Parameter targets: ascending by name.
     init(of targets: [Target]) {
-        var (weak, strong): (WordChecksum, WordSHA256) = (WordChecksum(purpose: 6), WordSHA256())
+        var weak: WordChecksum = WordChecksum(purpose: 6)
+        var strong: WordSHA256 = WordSHA256()
         for target in targets {
             // First hash whether the target has the optional fields. Without that, the hashed words would not show where one target ends
             // and the next begins.
@@ -39,13 +43,15 @@ extension Target {
     fileprivate func forEachWord(_ add: (UInt64) -> Void) {
         func addText(_ text: String) {
             add(UInt64(text.utf8.count))
-            var (word, shift): (UInt64, UInt64) = (0, 0)
+            var word: UInt64 = 0
+            var shift: UInt64 = 0
             for byte in text.utf8 {
                 word |= UInt64(byte) &<< shift
                 shift += 8
                 guard shift == 64 else { continue }
                 add(word)
-                (word, shift) = (0, 0)
+                word = 0
+                shift = 0
             }
             if shift > 0 { add(word) }
         }

@@ -10,7 +10,8 @@ extension Array {
 
     /// Binary search in a sorted array. Returns the first position for which `isBefore` is false.
     @inlinable public func firstPosition(notBefore isBefore: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if isBefore(self[middle]) { low = middle + 1 } else { high = middle }

@@ -81,7 +81,8 @@ extension TargetSet {
         guard requiredLevel >= FeatureLevel.checks || hasWaitingChecks || change.added.contains(where: \.hasChecks) else { return twins }
         // Now find the renamed targets whose checks have changed too. Group the remaining targets as if they had no checks. A group counts
         // as a rename only if exactly one of its names is removed and exactly one is added.
-        let (taken, names): ([Int], [String]) = (twins.compactMap(\.self).sorted(), change.added.map(\.name).sorted())
+        let taken: [Int] = twins.compactMap(\.self).sorted()
+        let names: [String] = change.added.map(\.name).sorted()
         let removed: [Int] = change.removed.compactMap(position(of:))
         let formerNames: [String] = removed.map { targets[$0].name }.sorted()
         let leaving: [Int] = removed.filter { taken.position(of: $0) == nil && names.position(of: targets[$0].name) == nil }

@@ -116,7 +116,8 @@ extension TargetSetOverview {
     private static let fewest = 3
 
     private func explains(_ group: TargetGroup) -> Bool {
-        let (down, total) = (group.count(.down), group.total)
+        let down = group.count(.down)
+        let total = group.total
         // A group that contains every target explains nothing.
         guard total < states.count else { return false }
         return 2 * down >= total || (4 * down >= count(.down) && down * states.count >= 2 * total * count(.down))

@@ -86,7 +86,9 @@ public struct TargetRow: Equatable, Sendable {
     /// Backdates the row to the start of `outage`. An edit of the list has replaced the target's row during that outage, so the new row's
     /// first "down" verdict only continues the outage.
     mutating func resume(_ outage: Outage.Details) {
-        (since, sinceWall, incident) = (outage.verdictAt, outage.verdictWall, outage.incident)
+        since = outage.verdictAt
+        sinceWall = outage.verdictWall
+        incident = outage.incident
     }
 
     /// Applies a verdict of the probers.

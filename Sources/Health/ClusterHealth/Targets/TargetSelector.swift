@@ -40,7 +40,10 @@ extension Target {
         // When a label's name collided with another, it was stored with the prefix `exported_`, repeated until the name was free. So look
         // for the stored name with the most prefixes.
         var found: String?
-        while let value = stored(candidate) { (found, candidate) = (value, Label.prefix + candidate) }
+        while let value = stored(candidate) {
+            found = value
+            candidate = Label.prefix + candidate
+        }
         return found ?? (wanted == "member" ? name : nil)
     }
 }

@@ -208,7 +208,8 @@ public struct TargetSet: Equatable, Sendable {
             guard !isRoutine, continued == nil else { continue }
             if verdict.isUp { changed.up.append(position) } else { changed.down.append(position) }
         }
-        let (down, up) = (event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime))
+        let down = event(.down, changed.down, at: time, wallTime)
+        let up = event(.up, changed.up, at: time, wallTime)
         if let down { remember(down, joining: outage) }
         if let up {
             let follows: Bool =
@@ -328,7 +329,8 @@ public struct TargetSet: Equatable, Sendable {
                 keptTargets.append(target)
             }
         }
-        (rows, targets) = (keptRows, keptTargets)
+        rows = keptRows
+        targets = keptTargets
         let left = maintained.filter { position(of: $0.target) != nil }
         maintained = left
         return gone.sorted { $0.name < $1.name }

@@ -174,7 +174,8 @@ extension TargetSet {
                 change.added.append(target)
                 continue
             }
-            let (former, row) = (targets[known[next]], rows[known[next]])
+            let former = targets[known[next]]
+            let row = rows[known[next]]
             isWanted[known[next]] = former.hasSameProbe(as: target)
             if !isWanted[known[next]] {
                 change.added.append(target)

@@ -24,7 +24,10 @@ public struct TargetSetEvent: Equatable, Sendable {
         public let reason: String
         public var count: UInt32
 
-        public init(reason: String, count: UInt32) { (self.reason, self.count) = (reason, count) }
+        public init(reason: String, count: UInt32) {
+            self.reason = reason
+            self.count = count
+        }
     }
 
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {

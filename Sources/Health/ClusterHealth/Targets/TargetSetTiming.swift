@@ -30,7 +30,9 @@ public struct TargetSetTiming: Equatable, Sendable {
 
     func with(interval: Duration, urlInterval: Duration?, timeout: Duration?) -> TargetSetTiming {
         var other = self
-        (other.interval, other.urlInterval, other.timeout) = (interval, urlInterval, timeout)
+        other.interval = interval
+        other.urlInterval = urlInterval
+        other.timeout = timeout
         return other
     }
 

@@ -39,11 +39,19 @@ package struct WordSHA256 {
 
     private mutating func compress() {
         let constants: [UInt32] = Self.constants
-        var (a, b, c, d, e, f, g, h) = (state[0], state[1], state[2], state[3], state[4], state[5], state[6], state[7])
+        var a = state[0]
+        var b = state[1]
+        var c = state[2]
+        var d = state[3]
+        var e = state[4]
+        var f = state[5]
+        var g = state[6]
+        var h = state[7]
         var step: Int = 0
         while step < 64 {
             if step >= 16 {
-                let (far, near): (UInt32, UInt32) = (schedule[step - 15], schedule[step - 2])
+                let far: UInt32 = schedule[step - 15]
+                let near: UInt32 = schedule[step - 2]
                 let sigma0: UInt32 = far.rotated(7) ^ far.rotated(18) ^ (far &>> 3)
                 let sigma1: UInt32 = near.rotated(17) ^ near.rotated(19) ^ (near &>> 10)
                 schedule[step] = schedule[step - 16] &+ sigma0 &+ schedule[step - 7] &+ sigma1
@@ -53,8 +61,14 @@ package struct WordSHA256 {
             let choice: UInt32 = g ^ (e & (f ^ g))
             let majority: UInt32 = (a & b) | (c & (a | b))
             let first: UInt32 = h &+ sum1 &+ choice &+ constants[step] &+ schedule[step]
-            (h, g, f, e) = (g, f, e, d &+ first)
-            (d, c, b, a) = (c, b, a, first &+ sum0 &+ majority)
+            h = g
+            g = f
+            f = e
+            e = d &+ first
+            d = c
+            c = b
+            b = a
+            a = first &+ sum0 &+ majority
             step += 1
         }
         state[0] &+= a

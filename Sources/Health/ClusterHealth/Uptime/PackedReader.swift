@@ -15,7 +15,8 @@ struct PackedReader {
     var isAtEnd: Bool { position == bytes.count }
 
     mutating func number(atMost limit: Int64 = maximum) -> Int64 {
-        var (value, shift): (Int64, Int64) = (0, 0)
+        var value: Int64 = 0
+        var shift: Int64 = 0
         while position < bytes.count, shift < 49 {
             let byte = bytes[position]
             position += 1

@@ -66,7 +66,8 @@ public struct UptimeHistory: Equatable, Sendable {
         }
         guard !details.isEmpty else { return }
         reader = PackedReader(details)
-        (detailedRounds, keepsDetails) = (reader.number(), !reader.isAtEnd)
+        detailedRounds = reader.number()
+        keepsDetails = !reader.isAtEnd
         if keepsDetails {
             nodes.readDetails(from: &reader)
             targets.readDetails(from: &reader)
@@ -78,8 +79,12 @@ public struct UptimeHistory: Equatable, Sendable {
     /// - Returns: nil for bytes that are not an `archive`.
     public init?(archive: [UInt8]) {
         var reader = PackedReader(archive)
-        var (present, details): (ArraySlice<UInt8>, ArraySlice<UInt8>) = (reader.block(atMost: archive.count), [])
-        if present.isEmpty { (details, present) = (reader.block(atMost: archive.count), reader.block(atMost: archive.count)) }
+        var present: ArraySlice<UInt8> = reader.block(atMost: archive.count)
+        var details: ArraySlice<UInt8> = []
+        if present.isEmpty {
+            details = reader.block(atMost: archive.count)
+            present = reader.block(atMost: archive.count)
+        }
         self.init(encoded: Array(present), departed: Array(archive[reader.position...]), details: Array(details))
     }
 
@@ -188,7 +193,10 @@ public struct UptimeHistory: Equatable, Sendable {
             details: { [keepsDetails] position, details, wasInMaintenance in
                 guard keepsDetails else { return }
                 var outage: Outage.Details = details ?? Outage.Details(targetSet.rows[position], since: wall, heldSince: time)
-                if wasInMaintenance { (outage.followsMaintenance, outage.isUnconfirmed) = (true, true) }
+                if wasInMaintenance {
+                    outage.followsMaintenance = true
+                    outage.isUnconfirmed = true
+                }
                 details = outage
             })
     }
@@ -206,7 +214,8 @@ public struct UptimeHistory: Equatable, Sendable {
 
     mutating func take(_ round: OutageRound, at time: ClusterTime) {
         let weight: Int64 = 1 + (round.restsOnProbes ? 1 : 0) + (round.appliesOwnHolds ? 1 : 0)
-        (keepsDetails, detailedRounds) = (true, (detailedRounds + weight).packable)
+        keepsDetails = true
+        detailedRounds = (detailedRounds + weight).packable
         for note in round.notes { targets.take(note) }
         targets.takeEvidence(of: round, at: time)
     }
@@ -220,7 +229,8 @@ public struct UptimeHistory: Equatable, Sendable {
     mutating func dropDetails() {
         nodes.dropDetails()
         targets.dropDetails()
-        (keepsDetails, massFailures) = (false, [])
+        keepsDetails = false
+        massFailures = []
     }
 
     private mutating func correctRestart(after milliseconds: Int64, wall: Int64) {

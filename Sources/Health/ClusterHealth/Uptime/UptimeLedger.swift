@@ -44,7 +44,8 @@ public struct UptimeLedger: Equatable, Sendable {
     ///
     /// - Parameter wall: the wall-clock time of the last round.
     public func days(of id: UInt64, wall: WallTime) -> [(start: WallTime, totals: UptimeTotals)] {
-        let (day, now) = (UptimeWindow.day.milliseconds, wall.milliseconds.packable)
+        let day = UptimeWindow.day.milliseconds
+        let now = wall.milliseconds.packable
         var later = UptimeTotals()
         return (0..<UptimeWindow.quarter.days).map { number in
             let age = now % day + number * day
@@ -118,10 +119,12 @@ public struct UptimeLedger: Equatable, Sendable {
         for index in gone.indices { gone[index].nameChecksum = succession.nameKey(ofRemoved: gone[index].id) ?? gone[index].nameChecksum }
         gone.sort { $0.nameChecksum < $1.nameChecksum }
         var arrived: [UInt64] = []
-        var (moves, renames): ([(former: UInt64, new: UInt64)], [(former: UInt64, new: UInt64)]) = ([], [])
+        var moves: [(former: UInt64, new: UInt64)] = []
+        var renames: [(former: UInt64, new: UInt64)] = []
         tracks = readings.enumerated().map { index, reading in
             if let own = tracks.position(of: reading.id, by: \.id) { return tracks[own] }
-            let (checksum, keys): (UInt64, [UInt64]) = (UptimeLedger.checksum(of: name(index)), UptimeLedger.keys(of: name(index)))
+            let checksum: UInt64 = UptimeLedger.checksum(of: name(index))
+            let keys: [UInt64] = UptimeLedger.keys(of: name(index))
             arrived += keys
             let twin = succession.twin(of: reading.id).flatMap { tracks.position(of: $0, by: \.id) }.map { tracks[$0] }
             let moved: Int? = keys.compactMap { gone.position(of: $0, by: \.nameChecksum) }.first
@@ -134,7 +137,8 @@ public struct UptimeLedger: Equatable, Sendable {
                 track.details?.page = nil
                 track.details?.twin = twin.id
             }
-            (track.id, track.nameChecksum) = (reading.id, checksum)
+            track.id = reading.id
+            track.nameChecksum = checksum
             return track
         }
         // The sort is stable, so `moves` stay ahead of `renames`. If a removed target has both kinds of successor, its page therefore goes

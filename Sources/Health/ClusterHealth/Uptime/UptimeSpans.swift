@@ -12,7 +12,10 @@ struct UptimeSpans: Equatable, Sendable {
     static let maximumCount = 336
     private static let maximumSpanBytes = 36
 
-    init(at position: Int64) { (start, end) = (position, position) }
+    init(at position: Int64) {
+        start = position
+        end = position
+    }
 
     init(from reader: inout PackedReader, now: Int64) {
         end = reader.number(atMost: now)
@@ -52,7 +55,9 @@ struct UptimeSpans: Equatable, Sendable {
         while count > 0 {
             let next = start + reader.span().length
             guard next < end - UptimeTimeline.retention else { break }
-            (start, count, expiredBytes) = (next, count - 1, reader.position)
+            start = next
+            count -= 1
+            expiredBytes = reader.position
         }
         if expiredBytes > 0 { bytes = Array(bytes[expiredBytes...]) }
     }
@@ -62,7 +67,9 @@ struct UptimeSpans: Equatable, Sendable {
     mutating func merge(within boundaries: [Int64]) {
         var reader = PackedReader(bytes)
         var merged = UptimeSpans(at: start)
-        var (pending, excess, next) = (reader.span(), count - UptimeSpans.mergedCount, 0)
+        var pending = reader.span()
+        var excess = count - UptimeSpans.mergedCount
+        var next = 0
         for _ in 1..<max(1, count) {
             let span = reader.span()
             while next < boundaries.count, boundaries[next] <= merged.end { next += 1 }
@@ -75,13 +82,15 @@ struct UptimeSpans: Equatable, Sendable {
             }
         }
         merged.append(pending)
-        (count, bytes) = (merged.count, merged.bytes)
+        count = merged.count
+        bytes = merged.bytes
     }
 
     /// The totals from a position to `end`.
     func totals(since position: Int64) -> UptimeTotals {
         var reader = PackedReader(bytes)
-        var (sum, at) = (UptimeTotals(), start)
+        var sum = UptimeTotals()
+        var at = start
         while !reader.isAtEnd {
             let span = reader.span()
             guard at + span.length <= end else { break }

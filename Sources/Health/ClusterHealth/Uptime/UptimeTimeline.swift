@@ -57,7 +57,8 @@ struct UptimeTimeline: Equatable, Sendable {
     /// The clock's position at a past time. `ago` is in real milliseconds, which include the gaps. The result is negative for a time before
     /// the clock started.
     func position(ago: Int64) -> Int64 {
-        var (position, left) = (now, ago)
+        var position = now
+        var left = ago
         for gap in gaps.reversed() {
             guard left > position - gap.position else { break }
             left = max(0, left - (position - gap.position) - gap.length)
@@ -72,7 +73,8 @@ struct UptimeTimeline: Equatable, Sendable {
     /// The positions that a merged span must not cross, ascending: the starts of the last 25 clock hours, and the UTC midnights of the 90
     /// days before today.
     func boundaries(wall: Int64) -> [Int64] {
-        let (hour, day) = (UptimeTimeline.hour, UptimeWindow.day.milliseconds)
+        let hour = UptimeTimeline.hour
+        let day = UptimeWindow.day.milliseconds
         let hours: [Int64] = (0...24).map { wall % hour + $0 * hour }
         let days: [Int64] = (1...UptimeWindow.quarter.days).map { wall % day + $0 * day }
         return (hours + days).reversed().map(position(ago:))

@@ -32,7 +32,9 @@ public struct UptimeTotals: Equatable, Sendable {
         let share = Double(milliseconds) / Double(length)
         // Round the running sums instead of each part, so that the parts add up exactly.
         func scaled(_ value: Int64) -> Int64 { Int64((Double(value) * share).rounded()) }
-        let (first, second, third) = (scaled(up), scaled(up + down), scaled(up + down + maintenance))
+        let first = scaled(up)
+        let second = scaled(up + down)
+        let third = scaled(up + down + maintenance)
         return UptimeTotals(
             up: first, down: second - first, maintenance: third - second, noData: milliseconds - third,
             outages: down == length ? outages : scaled(outages))

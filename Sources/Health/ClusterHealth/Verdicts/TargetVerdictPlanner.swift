@@ -76,9 +76,11 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
     ///   - view: the view, with every entry of the log applied.
     ///   - time: the cluster time of the round.
     public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> TargetSetRound? {
-        let (targetSet, voters): (TargetSet, [NodeID]) = (view.targetSet, view.membership?.voters ?? [])
+        let targetSet: TargetSet = view.targetSet
+        let voters: [NodeID] = view.membership?.voters ?? []
         guard now >= lookAgain else { return nil }
-        (lookAgain, tolerance) = (.never, nil)
+        lookAgain = .never
+        tolerance = nil
         guard !targetSet.rows.isEmpty else { return nil }
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
         // Look again when the oldest report goes stale, because the remaining reports may then lead to other verdicts.
@@ -126,7 +128,8 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
     )
         -> TargetSetRound
     {
-        var (able, blind): ([TargetVerdictRule.VotingSet], [TargetVerdictRule.VotingSet]) = ([], [])
+        var able: [TargetVerdictRule.VotingSet] = []
+        var blind: [TargetVerdictRule.VotingSet] = []
         let allHeard: MonotonicInstant = leadingSince + timing.reportFreshness
         for (number, votingSet) in votingSets.enumerated() {
             let deadline: MonotonicInstant
@@ -135,7 +138,8 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
                 deadline = allHeard
             } else if votingSet.probers.count < votingSet.needed {
                 let since: MonotonicInstant = setStates[number].blindSince ?? now
-                (setStates[number].blindSince, deadline) = (since, since + timing.blindAfter)
+                setStates[number].blindSince = since
+                deadline = since + timing.blindAfter
             } else {
                 setStates[number].blindSince = nil
                 able.append(votingSet)
@@ -150,7 +154,8 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         if let wait = judgement.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = TargetSetRound(isBlind: targetSet.isBlind ? false : nil, verdicts: judgement.verdicts)
         let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { targetSet.rows[$0].hasNoData ? nil : targetSet.rows[$0].id } }
-        (round.dataLost, round.dataRegained) = ((judgement.dataLost + unprobed).sorted(), judgement.dataRegained.sorted())
+        round.dataLost = (judgement.dataLost + unprobed).sorted()
+        round.dataRegained = judgement.dataRegained.sorted()
         guard round != TargetSetRound() else { return round }
         if !targetSet.isBlind, judgement.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {

@@ -58,7 +58,8 @@ enum TargetVerdictRule {
 
         /// Includes one target in `tolerance`. `withoutResult` is the bit mask of the probers that have long had no result for the target.
         fileprivate mutating func count(_ target: TargetID, withoutResult: UInt8, in votingSet: VotingSet) {
-            let (voting, lacking): (Int, Int) = (votingSet.probers.count, withoutResult.nonzeroBitCount)
+            let voting: Int = votingSet.probers.count
+            let lacking: Int = withoutResult.nonzeroBitCount
             let survived: Int = (0...voting).count { failed in voting - failed - lacking >= votingSet.set.needed(voting: voting - failed) }
             guard survived > 0 else { return }
             var all: TargetTolerance = tolerance.take() ?? TargetTolerance(probers: .max)
@@ -102,7 +103,9 @@ enum TargetVerdictRule {
     private static func judge(
         _ targetSet: TargetSet, _ votingSet: VotingSet, _ timing: TargetSetTiming, _ judgement: inout Judgement, _ cohorts: inout [Cohort]
     ) {
-        let (probers, needed, noResult) = (votingSet.probers, votingSet.needed, timing.blindAfter.tenths)
+        let probers = votingSet.probers
+        let needed = votingSet.needed
+        let noResult = timing.blindAfter.tenths
         var cursors = probers.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
         let abstaining: UInt8 = judgement.fit & votingSet.set.bits & ~votingSet.fit
         func verdict(_ target: TargetID, _ problem: TargetProblem?, by probers: UInt8) -> TargetVerdict {
@@ -188,7 +191,9 @@ private struct TargetEvidence {
     private(set) var problem = TargetProblem.silent
     private(set) var isSlow = false
     /// The greatest `TimingClasses.Limits` values among the probers whose last probe of the target did not succeed.
-    private(set) var (interval, together, togetherWhenSlow): (UInt32, UInt32, UInt32) = (0, 0, 0)
+    private(set) var interval: UInt32 = 0
+    private(set) var together: UInt32 = 0
+    private(set) var togetherWhenSlow: UInt32 = 0
 
     /// - Parameter cursors: for each of `probers`, the position in its report at which the search for `target` continues.
     init(
@@ -208,7 +213,8 @@ private struct TargetEvidence {
             guard let classes = probers[number].classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
-            (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
+            together = max(together, limits.together)
+            togetherWhenSlow = max(togetherWhenSlow, limits.togetherWhenSlow)
             let mayAnotherReach: Bool = reaching != 0 || probers[number].awaitsAnother
             let isDisputed = !exception.problem.isResponse && mayAnotherReach
             let wasLatelyIsolated: Bool = probers[number].sinceIsolationTenths < limits.recovery

@@ -90,14 +90,17 @@ struct TimingClasses {
         var counts = limits.map { _ in (reached: 0, probed: 0) }
         var next = TargetReport.Cursor()
         for position in positions where rows[position].id <= report.knownThrough {
-            let (exception, number) = (report.exception(for: rows[position].id, from: &next), ofRow[position])
+            let exception = report.exception(for: rows[position].id, from: &next)
+            let number = ofRow[position]
             guard exception?.stage != .unprobed else { continue }
             counts[number].probed += 1
             if exception?.problem.isResponse ?? true { counts[number].reached += 1 }
         }
-        var (reached, probed) = (0, 0)
+        var reached = 0
+        var probed = 0
         for (count, limits) in zip(counts, limits) {
-            (reached, probed) = (reached + count.reached, probed + count.probed)
+            reached += count.reached
+            probed += count.probed
             if reached > 0, reached * 10 >= probed { return probed > count.probed ? limits.cycle : 0 }
         }
         return 0

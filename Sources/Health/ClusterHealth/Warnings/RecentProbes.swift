@@ -22,7 +22,8 @@ public struct RecentProbes: Equatable, Sendable {
     /// How many of the last `latencyCount` successes took longer than a limit, and how many did not.
     public func successes(above limit: Duration) -> (slower: Int, others: Int) {
         let microseconds: Int64 = limit.wholeNanoseconds / 1_000
-        var (slower, others): (Int, Int) = (0, 0)
+        var slower: Int = 0
+        var others: Int = 0
         for code in codes.reversed() where code > 0 {
             if code > microseconds { slower += 1 } else { others += 1 }
             if slower + others == RecentProbes.latencyCount { break }

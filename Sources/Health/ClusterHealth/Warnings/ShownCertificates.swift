@@ -16,11 +16,16 @@ public final class ShownCertificates: Sendable {
         /// The host that presented the certificate after a redirect. Nil for the target's own certificate.
         public fileprivate(set) var host: String?
 
-        public init(expiry: Int64, isCA: Bool = false) { (self.expiry, self.isCA) = (expiry, isCA) }
+        public init(expiry: Int64, isCA: Bool = false) {
+            self.expiry = expiry
+            self.isCA = isCA
+        }
     }
 
     public init(earliest: One, mostUrgent: One, warningTime: Int64) {
-        (self.earliest, self.mostUrgent, self.warningTime) = (earliest, mostUrgent, warningTime)
+        self.earliest = earliest
+        self.mostUrgent = mostUrgent
+        self.warningTime = warningTime
     }
 
     /// The certificate to warn of, if any.
@@ -40,8 +45,10 @@ public final class ShownCertificates: Sendable {
     }
 
     public func afterRedirect(to host: String) -> ShownCertificates {
-        var (first, urgent): (One, One) = (earliest, mostUrgent)
-        (first.host, urgent.host) = (host, host)
+        var first: One = earliest
+        var urgent: One = mostUrgent
+        first.host = host
+        urgent.host = host
         return ShownCertificates(earliest: first, mostUrgent: urgent, warningTime: warningTime)
     }
 }

@@ -90,7 +90,8 @@ struct WarningPlanner: Equatable, Sendable {
     private func judge(
         _ targetSet: TargetSet, _ votingSet: TargetVerdictRule.VotingSet, awaitsProber: Bool, time: ClusterTime
     ) -> [ClusterWarnings.Item] {
-        let (voting, majority): ([TargetReport], Int) = (votingSet.probers.map(\.report), votingSet.set.majority)
+        let voting: [TargetReport] = votingSet.probers.map(\.report)
+        let majority: Int = votingSet.set.majority
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
@@ -113,9 +114,8 @@ struct WarningPlanner: Equatable, Sendable {
             if row.isUp == false, age >= 10 * minute { kinds.formIntersection(.certificate) }
             var raisedAt: ClusterTime = former?.raisedAt ?? time
             for (kind, _) in TargetWarnings.kinds where judged.contains(kind) {
-                let (raising, clearing): (Int, Int) = (
-                    opinions.count { $0.raises.contains(kind) }, opinions.count { $0.clears.contains(kind) }
-                )
+                let raising: Int = opinions.count { $0.raises.contains(kind) }
+                let clearing: Int = opinions.count { $0.clears.contains(kind) }
                 if kinds.contains(kind) {
                     let isClear: Bool = clearing >= majority && (kind != .partial || (clearing == voting.count && !awaitsProber))
                     if isClear, mayClear { kinds.remove(kind) }

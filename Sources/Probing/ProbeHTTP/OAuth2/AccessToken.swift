@@ -30,7 +30,8 @@ struct AccessToken: Equatable, Sendable {
         guard let token = fields["access_token"] else { throw .malformed("the response has no access_token\(error)") }
         let named: String = fields["token_type"] ?? "Bearer"
         guard HeaderFields.isValue(token), HeaderFields.isToken(named) else { throw .malformed("the token cannot be sent in a header") }
-        (value, type) = (Secret(token), named.lowercased() == "bearer" ? "Bearer" : named)
+        value = Secret(token)
+        type = named.lowercased() == "bearer" ? "Bearer" : named
         let given: Double = fields["expires_in"].flatMap { Double($0) } ?? 0
         let seconds: Double = given.isNaN || given == 0 ? Self.defaultSeconds : min(max(given, -1), Self.maximumSeconds)
         renewAt = requestedAt + .seconds(seconds / 2)

@@ -28,7 +28,8 @@ final class TokenCache: Sendable {
     ///
     /// - Parameter refused: the number of a token that this target has refused. Other targets keep using it until a new one arrives.
     func available(for run: ProbeRun, _ options: OAuth2Options, besides refused: Int?) -> Outcome? {
-        let (now, isScheduled): (ContinuousClock.Instant, Bool) = (.now, run.isScheduled)
+        let now: ContinuousClock.Instant = .now
+        let isScheduled: Bool = run.isScheduled
         let outcome: Outcome? = state.withLock { state in
             if let issued = state.supply.usable(at: now), issued.number != refused { return .token(issued, isFresh: false) }
             // If the last token request failed, a scheduled probe does not wait for the next, because that would delay its target's

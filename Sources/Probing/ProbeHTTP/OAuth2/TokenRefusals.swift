@@ -64,7 +64,8 @@ struct TokenRefusals {
 
     mutating func accepted(_ token: Int, by target: String, at now: Instant) {
         guard let refused = streaks.removeValue(forKey: target)?.lastToken, refused < token, helpful.last?.token != token else { return }
-        (futile, helpful) = (0, helpful.suffix(1) + [(token, now)])
+        futile = 0
+        helpful = helpful.suffix(1) + [(token, now)]
     }
 
     /// Whether the token may be replaced for a failing target. Some targets respond to a revoked token with an error or a login page.
@@ -80,7 +81,8 @@ struct TokenRefusals {
         // Reset the back-off for a new failure. While a failure lasts, the token is replaced after the longest pause at the latest. So if
         // twice that time has passed without a replacement, the earlier failure has ended.
         if let replacedAt, let longest = Self.pausesInFailure.last, now > replacedAt + .seconds(2 * longest) { futile = 0 }
-        (replacedAt, futile) = (now, futile + 1)
+        replacedAt = now
+        futile += 1
     }
 
     private func rest(of pauses: [Int], level: Int, at now: Instant) -> Duration {

@@ -47,12 +47,14 @@ struct TokenRequest: ResponseHandler, Sendable {
 
     func start(_ run: ProbeRun) {
         var transport: HTTPClientOptions = HTTPClientOptions()
-        (transport.tls, transport.proxy) = (options.tls, options.proxy)
+        transport.tls = options.tls
+        transport.proxy = options.proxy
         var client: HTTPClient = HTTPClient(transport)
         client.leavesLookupToProxy = true
         guard client.hasValidProxies else { return run.giveUp("the proxy of oauth2 is no valid http, https or socks5 URL") }
         guard let url = HTTPURL(options.tokenURL.revealed) else { return run.giveUp("token_url is no valid URL") }
-        var (request, form): (HTTPRequest, [String: String]) = (HTTPRequest(url), options.parameters.mapValues(\.revealed))
+        var request: HTTPRequest = HTTPRequest(url)
+        var form: [String: String] = options.parameters.mapValues(\.revealed)
         let secret: String = options.clientSecret.revealed
         let basic: String = Data("\(Self.escaped(options.clientID)):\(Self.escaped(secret))".utf8).base64EncodedString()
         run.learnedSecrets = [Secret(basic), Secret(Self.escaped(secret))]

@@ -51,12 +51,18 @@ struct TokenSupply {
 
     mutating func record(_ result: ProbeResult, at now: Instant) {
         guard let grant = result.metrics as? TokenRequest.Grant else {
-            (failure, failedAt, style) = (result, now, nil)
+            failure = result
+            failedAt = now
+            style = nil
             pause = min(max(pause * 2, Self.pauses.lowerBound), Self.pauses.upperBound)
             return
         }
         latest = Issued(token: grant.token, number: (latest?.number ?? 0) + 1)
-        (failure, failedAt, style, pause, lackingSince) = (nil, nil, grant.style, .zero, nil)
+        failure = nil
+        failedAt = nil
+        style = grant.style
+        pause = .zero
+        lackingSince = nil
     }
 
     /// Records that a scheduled probe has got no token. Returns whether such probes have lacked a token for `grace` or longer.

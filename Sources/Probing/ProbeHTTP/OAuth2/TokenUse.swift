@@ -15,7 +15,11 @@ final class TokenUse {
     private static let maximumReplacements: Int = 2
     private static let longestPause: Duration = .seconds(1)
 
-    init(_ options: OAuth2Options, in run: ProbeRun) { (self.options, self.run, cache) = (options, run, options.shared { TokenCache() }) }
+    init(_ options: OAuth2Options, in run: ProbeRun) {
+        self.options = options
+        self.run = run
+        cache = options.shared { TokenCache() }
+    }
 
     /// The value of the `Authorization` header; nil without a token.
     var authorization: String? { if case .token(let issued, _) = outcome { issued.token.authorization } else { nil } }

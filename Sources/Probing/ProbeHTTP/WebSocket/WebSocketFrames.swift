@@ -63,7 +63,8 @@ public struct WebSocketFrames {
 
     private mutating func nextFrame() throws(HTTPFailure) -> (Opcode, isFinal: Bool, ArraySlice<UInt8>)? {
         guard buffer.count - position >= 2 else { return nil }
-        let (first, second): (UInt8, UInt8) = (buffer[position], buffer[position + 1])
+        let first: UInt8 = buffer[position]
+        let second: UInt8 = buffer[position + 1]
         // 0x7F keeps the reserved bits beside the opcode, so a frame that sets any of them is refused. Only extensions may set those bits.
         guard let opcode = Opcode(rawValue: first & 0x7F) else { throw Self.invalid("a frame of an unknown type") }
         guard second < 0x80 else { throw Self.invalid("a masked frame") }

@@ -68,7 +68,8 @@ struct MySQLDialogue: DatabaseDialogue {
         guard (1..<DatabaseReader<Self>.maximumBytes).contains(length), isGreeted || number == 0 else { return foreign(input) }
         guard input.count >= 4 + length else { return nil }
         let body: ArraySlice<UInt8> = input.dropFirst(4).prefix(length)
-        (input, sequence) = (input.dropFirst(4 + length), number &+ 1)
+        input = input.dropFirst(4 + length)
+        sequence = number &+ 1
         return isGreeted ? responded(body) : greeted(body)
     }
 

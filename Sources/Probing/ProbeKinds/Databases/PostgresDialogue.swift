@@ -29,7 +29,8 @@ struct PostgresDialogue: DatabaseDialogue {
         if awaitsTLSOffer, type != "E" {
             // The offer is a single byte. With more, this is another server's greeting, such as `SSH-2.0`.
             guard input.count == 1, type == "S" || type == "N" else { return Self.foreign(input) }
-            (awaitsTLSOffer, input) = (false, [])
+            awaitsTLSOffer = false
+            input = []
             return type == "S" ? .startTLS() : .send(Self.startup)
         }
         guard "RESKNZv".unicodeScalars.contains(type) else { return Self.foreign(input) }

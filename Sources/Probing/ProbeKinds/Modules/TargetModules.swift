@@ -27,7 +27,8 @@ public struct TargetModules {
     private mutating func checked(_ target: Target) -> Checked {
         let plain: Result<ProbeModule, ModuleUnavailable> = modules.module(for: target)
         guard target.hasChecks, case .success(let module) = plain else { return (plain, []) }
-        let (labels, isImported): ([Target.Label], Bool) = (target.checkLabels, !target.source.isEmpty)
+        let labels: [Target.Label] = target.checkLabels
+        let isImported: Bool = !target.source.isEmpty
         let words: [String] = [target.module, target.probe.label, "\(isImported)"] + labels.flatMap { [$0.name, $0.value] }
         // 0xFF is a safe separator, because it never occurs in UTF-8.
         let key: [UInt8] = Array(words.lazy.map(\.utf8).joined(separator: [0xFF]))

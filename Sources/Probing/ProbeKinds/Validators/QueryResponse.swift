@@ -52,7 +52,8 @@ final class QueryResponse {
 
     /// Runs the remaining steps. It is called again after STARTTLS, and discards what was received before the handshake.
     func start() {
-        (buffer, searched) = ([], 0)
+        buffer = []
+        searched = 0
         run.begin("query_response")
         run.onFinish = { self.run.metrics = self.metrics }
         run.onTimeout = { [self] in

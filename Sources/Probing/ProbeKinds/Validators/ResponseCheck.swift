@@ -44,7 +44,9 @@ final class ResponseCheck: ResponseHandler {
     private var unaskedCoding: ContentCoding?
 
     init(_ rules: ResponseRules, reserved: MemoryBudget.Reservation?) {
-        (self.rules, self.reserved, failsByCondition) = (rules, reserved, rules.content.readsJSON ? false : nil)
+        self.rules = rules
+        self.reserved = reserved
+        failsByCondition = rules.content.readsJSON ? false : nil
     }
 
     func expects(refusal status: Int) -> Bool { rules.head.statuses.contains(status) }
@@ -67,7 +69,8 @@ final class ResponseCheck: ResponseHandler {
         guard failure == nil, let content = transfer.body.content, let coding = unaskedCoding ?? undeclaredCoding(of: content, head) else {
             return judge(transfer, head: head, failure: failure, decoded: nil)
         }
-        let (limit, reserved): (Int, MemoryBudget.Reservation?) = (rules.bodyLimit ?? ResponseRules.defaultBodyLimit, reserved.take())
+        let limit: Int = rules.bodyLimit ?? ResponseRules.defaultBodyLimit
+        let reserved: MemoryBudget.Reservation? = reserved.take()
         transfer.run.offload(cost: min(limit, content.bytes.count * coding.largestExpansion)) {
             coding.decode(content.bytes, limit: limit, reserved: reserved)
         } then: { [self] decoded in
@@ -86,7 +89,8 @@ final class ResponseCheck: ResponseHandler {
     }
 
     private func judge(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?, decoded: ContentCoding.Decoded?) {
-        let (run, contentRules): (ProbeRun, HTTPContentRules) = (transfer.run, rules.content)
+        let run: ProbeRun = transfer.run
+        let contentRules: HTTPContentRules = rules.content
         let length: Int = max(transfer.body.length, decoded?.length ?? 0)
         let unread: HTTPFailure? = failure ?? (decoded?.exceedsLimit ?? transfer.body.exceedsLimit ? .bodyTooLarge(limit: length) : nil)
         let lacksDecoded: Bool = decoded != nil && decoded?.content == nil
@@ -119,7 +123,8 @@ final class ResponseCheck: ResponseHandler {
     private enum Culprit { case expression, condition }
 
     private func blame(_ culprit: Culprit?) {
-        (failsByExpression, failsByCondition) = (culprit == .expression, failsByCondition.map { _ in culprit == .condition })
+        failsByExpression = culprit == .expression
+        failsByCondition = failsByCondition.map { _ in culprit == .condition }
     }
 }
 

@@ -82,7 +82,10 @@ public struct FallbackSurvey: Sendable {
     private static let maximumAbsent: Int = 64
     private static let maximumMisses: Int = 3
 
-    init(at now: MonotonicInstant) { (began, nextTrial) = (now, now + Self.spacing) }
+    init(at now: MonotonicInstant) {
+        began = now
+        nextTrial = now + Self.spacing
+    }
 
     /// The certificates of all remembered addresses.
     public var certificates: ShownCertificates? {
@@ -133,7 +136,8 @@ public struct FallbackSurvey: Sendable {
         guard let position = others.last(where: { entries[$0].isSuspect && !entries[$0].isFailing }) ?? others.first else { return nil }
         let entry: Entry = entries.remove(at: position)
         entries.append(entry)
-        (mayStartTrial, nextTrial) = (false, now + Self.spacing)
+        mayStartTrial = false
+        nextTrial = now + Self.spacing
         return entry.alternative
     }
 
@@ -142,7 +146,8 @@ public struct FallbackSurvey: Sendable {
     /// - Parameter verdict: the result of the whole probe, which may have fallen back to an ordinary run.
     mutating func record(trial result: ProbeResult, of alternative: Alternative, verdict: ProbeResult) {
         let looksAgain: Bool = result.isSuccess && !alternative.isTaken(by: result) && missesInARow < Self.maximumMisses
-        (missed, missesInARow) = looksAgain ? (alternative, missesInARow + 1) : (nil, 0)
+        missed = looksAgain ? alternative : nil
+        missesInARow = looksAgain ? missesInARow + 1 : 0
         guard alternative.hop.map(result.judgedHops(beside: verdict).contains) ?? true else { return }
         record(result, of: alternative, isUp: verdict.isSuccess, isTrial: true)
     }
@@ -155,7 +160,8 @@ public struct FallbackSurvey: Sendable {
         var entry: Entry = entries[position]
         entry.failingSince = result.isSuccess ? nil : entry.failingSince ?? result.ended
         let culprit: IPv6Watch.Culprit = culprit(of: result, at: entry, isUp: isUp)
-        (entry.ended, entry.problem) = (result.ended, result.problem)
+        entry.ended = result.ended
+        entry.problem = result.problem
         // Keep the certificate of a server that is briefly down, because the server will come back with the same one.
         let isAway: Bool = !result.isSuccess && entry.workedAt.map { result.ended - $0 < Self.absence } == true
         if alternative != .gzip { entry.certificates = result.certificates ?? (isAway ? entry.certificates : nil) }

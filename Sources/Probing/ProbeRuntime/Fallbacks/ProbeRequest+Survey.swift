@@ -9,7 +9,9 @@ extension ProbeRequest {
         guard isBuiltIn, former.isBuiltIn, address == former.address else { return }
         let learned: ProbeLessons = former.lessons.withLock { $0 }
         lessons.withLock {
-            ($0.compression, $0.lastWinners, $0.survey) = (learned.compression, learned.lastWinners, learned.survey)
+            $0.compression = learned.compression
+            $0.lastWinners = learned.lastWinners
+            $0.survey = learned.survey
             $0.databases = learned.databases
         }
     }

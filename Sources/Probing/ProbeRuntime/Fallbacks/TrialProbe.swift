@@ -17,7 +17,10 @@ final class TrialProbe {
         _ alternative: FallbackSurvey.Alternative, _ request: ProbeRequest, _ worker: ProbeWorker,
         _ completion: @escaping (ProbeResult) -> Void
     ) {
-        (self.alternative, self.request, self.worker, self.completion) = (alternative, request, worker, completion)
+        self.alternative = alternative
+        self.request = request
+        self.worker = worker
+        self.completion = completion
     }
 
     static func start(

@@ -11,7 +11,9 @@ public final class ProbeScene: Sendable {
     public let response: ErrorResponse?
 
     init(address: NetworkAddress?, host: String?, response: ErrorResponse?) {
-        (self.address, self.host, self.response) = (address, host, response)
+        self.address = address
+        self.host = host
+        self.response = response
     }
 }
 
@@ -27,5 +29,8 @@ public struct ErrorResponse: Sendable {
     /// The probe's secrets, which the response may echo.
     public internal(set) var secrets: [Secret] = []
 
-    public init(head: [String], decode: (@Sendable ([UInt8]) -> [UInt8]?)?) { (self.head, self.decode) = (head, decode) }
+    public init(head: [String], decode: (@Sendable ([UInt8]) -> [UInt8]?)?) {
+        self.head = head
+        self.decode = decode
+    }
 }

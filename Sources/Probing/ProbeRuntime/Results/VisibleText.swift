@@ -42,7 +42,11 @@ public struct VisibleText: Sendable {
         let lower: UInt8 = (65...90).contains(byte) ? byte + 32 : byte
         switch state {
         case .text:
-            if scalar == "<" { return (state, word) = (.name, []) }
+            if scalar == "<" {
+                state = .name
+                word = []
+                return
+            }
             if isSpace { return separate(by: " ") }
             if scalar != ";" || !replaceEntity() { bytes.append(byte) }
         case .name where word.isEmpty && !(97...122).contains(lower) && !"/!?".utf8.contains(byte):
@@ -63,7 +67,8 @@ public struct VisibleText: Sendable {
             if word.count >= Self.longestWord { word.removeFirst() }
             word.append(lower)
             guard lower == end.last, word.suffix(end.count).elementsEqual(end) else { return }
-            (state, word) = (scalar == ">" ? .text : .attributes(last: scalar), [])
+            state = scalar == ">" ? .text : .attributes(last: scalar)
+            word = []
         }
     }
 

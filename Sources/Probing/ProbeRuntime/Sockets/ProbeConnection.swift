@@ -80,7 +80,8 @@ public final class ProbeConnection {
 
     /// Sets the receivers until they are replaced. A reset or a TLS error fails the run instead of calling `end`.
     public func receive(_ data: @escaping ([UInt8]) -> Void, end: @escaping () -> Void) {
-        (onData, onEnd) = socket.isOpen ? (data, end) : (nil, nil)
+        onData = socket.isOpen ? data : nil
+        onEnd = socket.isOpen ? end : nil
         scheduleIfNeeded()
     }
 
@@ -99,7 +100,8 @@ public final class ProbeConnection {
         run.begin("tls")
         let environment = run.worker.environment
         guard let (client, isDue) = environment.tlsClients.known(for: options) else {
-            (onData, onEnd) = (nil, nil)
+            onData = nil
+            onEnd = nil
             return run.offload({ environment.tlsClients.make(for: options, again: false) }) { [self] client in
                 if socket.isOpen { shakeHands(with: client, serverName: serverName, alpn: alpn, then: then) }
             }
@@ -119,7 +121,11 @@ public final class ProbeConnection {
             return run.giveUp(error)
         }
         // Drop the bytes received before the handshake, so that they cannot pass for data protected by TLS.
-        (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, [], false)
+        onData = nil
+        onEnd = nil
+        onHandshake = then
+        incoming = []
+        isPaused = false
         awaitsResponse = true
         decrypt([])
         flush()
@@ -189,17 +195,21 @@ public final class ProbeConnection {
 
     private func deliver() {
         if let then = onHandshake, let facts = layers.last?.facts {
-            (onHandshake, run.tls) = (nil, facts)
+            onHandshake = nil
+            run.tls = facts
             then(facts)
         }
         if wantsInput, !incoming.isEmpty, let onData {
             let bytes = incoming
-            (incoming, awaitsResponse) = ([], false)
+            incoming = []
+            awaitsResponse = false
             onData(bytes)
         }
         guard wantsInput, let ending else { return }
         if let onLoss = onLoss.take() {
-            (onData, onEnd, onHandshake) = (nil, nil, nil)
+            onData = nil
+            onEnd = nil
+            onHandshake = nil
             return onLoss(cause(of: ending))
         }
         if case .failed(let problem, let detail) = ending {
@@ -212,7 +222,8 @@ public final class ProbeConnection {
             return run.fail(SocketError(code), at: socket.address)
         }
         let end = onEnd
-        (onData, onEnd) = (nil, nil)
+        onData = nil
+        onEnd = nil
         end?()
     }
 
@@ -266,7 +277,11 @@ public final class ProbeConnection {
             isDrained = count == 0
         }
         let usedTLS: Bool = !layers.isEmpty
-        (onData, onEnd, onHandshake, onLoss, layers) = (nil, nil, nil, nil, [])
+        onData = nil
+        onEnd = nil
+        onHandshake = nil
+        onLoss = nil
+        layers = []
         if awaitsLastBytes {
             socket.setResetAtClose(false)
             return isDrained ? .orderly : .orderlyAfterLastBytes

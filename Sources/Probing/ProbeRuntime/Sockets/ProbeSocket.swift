@@ -38,7 +38,8 @@ final class ProbeSocket {
 
     /// The socket's `SO_ERROR`. Reading this property clears the error.
     var pendingError: Int32 {
-        var (error, size) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+        var error = Int32(0)
+        var size = socklen_t(MemoryLayout<Int32>.size)
         return unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno
     }
 
@@ -81,7 +82,8 @@ final class ProbeSocket {
         guard isOpen else { return }
         let beforeClose = beforeClose.take()
         run.worker.closer.close(descriptor, beforeClose?() ?? .orderly)
-        (descriptor, onEvents) = (-1, nil)
+        descriptor = -1
+        onEvents = nil
     }
 
     private func bind(to source: NetworkAddress, isStream: Bool) throws(SocketError) {

@@ -16,7 +16,8 @@ final class CertificateChain: Sendable {
     let serialNumber: String
 
     init(_ leaf: CertificateFields, earliestExpiry: Int64, leafTerm: quorum_term, verifiedTerm: quorum_term?) {
-        (self.earliestExpiry, verifiedExpiry) = (earliestExpiry, verifiedTerm?.expiry)
+        self.earliestExpiry = earliestExpiry
+        verifiedExpiry = verifiedTerm?.expiry
         shown = ShownCertificates(verifiedTerm ?? leafTerm, leaf: leafTerm)
         fingerprint = hexadecimal(leaf.values(QUORUM_FIELD_FINGERPRINT).flatMap(\.bytes))
         subject = DistinguishedName.text(leaf.values(QUORUM_FIELD_SUBJECT))

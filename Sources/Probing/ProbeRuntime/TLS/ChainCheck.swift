@@ -34,7 +34,8 @@ struct ChainCheck: Sendable {
         let parsed: OpaquePointer = unsafe sent.parsed
         defer { withExtendedLifetime(sent) {} }
         leaf = unsafe CertificateFields { unsafe quorum_chain_visit_leaf(parsed, $0, $1) }
-        (earliestExpiry, leafTerm) = unsafe (quorum_chain_expiry(parsed), quorum_chain_term(parsed, 1))
+        earliestExpiry = unsafe quorum_chain_expiry(parsed)
+        leafTerm = unsafe quorum_chain_term(parsed, 1)
         guard let trust else { return }
         let names: [[UInt8]] = isAddress ? [] : leaf.values(QUORUM_FIELD_DNS_NAME).map(\.bytes)
         let isNamed: Bool =
@@ -64,7 +65,10 @@ struct ChainCheck: Sendable {
         guard let (sent, trust) = check.pending.take() else { return check }
         let known: quorum_term = verifiedTerm ?? quorum_term()
         let term: quorum_term = withExtendedLifetime((sent, trust)) { unsafe quorum_chain_search(sent.parsed, trust.store, known) }
-        if term.expiry > 0 { (check.problem, check.verifiedTerm) = (nil, term) }
+        if term.expiry > 0 {
+            check.problem = nil
+            check.verifiedTerm = term
+        }
         return check
     }
 

@@ -12,13 +12,18 @@ final class TLSClient: Sendable {
     let hasCertificate: Bool
 
     init(_ options: TLSOptions, trust: TrustStore?, chains: ChainCache) throws(ProbeObstacle) {
-        let (certificate, key) = (options.certificate ?? "", options.key?.revealed ?? "")
-        let (minimum, maximum) = (options.minimumVersion ?? .tls12, options.maximumVersion ?? .tls13)
+        let certificate = options.certificate ?? ""
+        let key = options.key?.revealed ?? ""
+        let minimum = options.minimumVersion ?? .tls12
+        let maximum = options.maximumVersion ?? .tls13
         guard minimum.rawValue <= maximum.rawValue else { throw .other("tls_config: max_version is below min_version, TLS12 by default") }
         var settings: TLSSettings = TLSSettings(role: .prober)
         settings.minimumVersion = TLSVersion(rawValue: minimum.rawValue) ?? .tls12
         settings.maximumVersion = TLSVersion(rawValue: maximum.rawValue) ?? .tls13
-        if !certificate.isEmpty || !key.isEmpty { (settings.chain, settings.key) = (Array(certificate.utf8), Array(key.utf8)) }
+        if !certificate.isEmpty || !key.isEmpty {
+            settings.chain = Array(certificate.utf8)
+            settings.key = Array(key.utf8)
+        }
         do {
             context = try TLSContext(settings)
         } catch .refused(let reason) {

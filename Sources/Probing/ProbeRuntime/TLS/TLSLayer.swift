@@ -55,7 +55,8 @@ final class TLSLayer {
     /// Takes all of the server's bytes, goes on with the handshake, and returns the data in them.
     func decrypt(_ input: ArraySlice<UInt8>) -> [UInt8] {
         guard failure == nil else { return [] }
-        var (data, thrown): ([UInt8], TLSError?) = ([], nil)
+        var data: [UInt8] = []
+        var thrown: TLSError? = nil
         do {
             try session.decrypt(input, into: &data)
             if session.awaitsVerdict, pendingCheck == nil {
@@ -123,13 +124,15 @@ final class TLSLayer {
 
     func judge(_ check: ChainCheck) {
         if pendingCheck != nil, check.problem != nil { client.chains.noteNoPath(digest, at: now) }
-        (pendingCheck, certificates) = (nil, ShownCertificates(check.leafTerm, leaf: check.leafTerm))
+        pendingCheck = nil
+        certificates = ShownCertificates(check.leafTerm, leaf: check.leafTerm)
         guard let accepted = check.accepted else { return refuse("the certificate of \(subject.host) is refused: \(check.problem ?? "")") }
         accept(client.chains.add(accepted, digest, for: subject, at: now))
     }
 
     private func accept(_ accepted: CertificateChain) {
-        (chain, certificates) = (accepted, accepted.shown)
+        chain = accepted
+        certificates = accepted.shown
         session.judge(isAccepted: true)
     }
 

@@ -4,15 +4,25 @@
     private let help: ArgumentHelp
     private let passedOptions: [OptionSummary]?
 
-    public init(help: ArgumentHelp = "") { (slot, self.help, passedOptions) = (Slot(fallback: Value.absent), help, nil) }
+    public init(help: ArgumentHelp = "") {
+        slot = Slot(fallback: Value.absent)
+        self.help = help
+        passedOptions = nil
+    }
 
-    public init(wrappedValue: Value, help: ArgumentHelp) { (slot, self.help, passedOptions) = (Slot(fallback: wrappedValue), help, nil) }
+    public init(wrappedValue: Value, help: ArgumentHelp) {
+        slot = Slot(fallback: wrappedValue)
+        self.help = help
+        passedOptions = nil
+    }
 
     /// Takes every word as it is, for a command with a parser of its own. Only requests for help or completions are recognised.
     ///
     /// - Parameter options: what shells offer.
     public init(passingThrough options: [OptionSummary]) where Value == [String] {
-        (slot, help, passedOptions) = (Slot(fallback: []), "", options)
+        slot = Slot(fallback: [])
+        help = ""
+        passedOptions = options
     }
 
     public var wrappedValue: Value { slot.value }
@@ -31,10 +41,16 @@
     private let name: String?
     private let help: ArgumentHelp
 
-    public init(name: String? = nil, help: ArgumentHelp) { (slot, self.name, self.help) = (Slot(fallback: Value.absent), name, help) }
+    public init(name: String? = nil, help: ArgumentHelp) {
+        slot = Slot(fallback: Value.absent)
+        self.name = name
+        self.help = help
+    }
 
     public init(wrappedValue: Value, name: String? = nil, help: ArgumentHelp) {
-        (slot, self.name, self.help) = (Slot(fallback: wrappedValue), name, help)
+        slot = Slot(fallback: wrappedValue)
+        self.name = name
+        self.help = help
     }
 
     public var wrappedValue: Value { slot.value }
@@ -52,7 +68,9 @@
     private let help: ArgumentHelp
 
     public init(wrappedValue: Value, name: String? = nil, help: ArgumentHelp) {
-        (slot, self.name, self.help) = (Slot(fallback: wrappedValue), name, help)
+        slot = Slot(fallback: wrappedValue)
+        self.name = name
+        self.help = help
     }
 
     public var wrappedValue: Value { slot.value }
