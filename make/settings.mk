@@ -33,6 +33,9 @@ export QUORUM_COMMIT ?= $(shell [ -e .git ] && git describe --always --abbrev=7 
 # Only in CI, because a later compiler may warn of new things, and the program must still build.
 WARNINGS := $(if $(CI),-warnings-as-errors)
 
+# Real clusters and long simulations, which plain `swift test` leaves out.
+export QUORUM_SLOW_TESTS := 1
+
 # A test whose outside program is missing fails, where plain `swift test` skips it.
 export QUORUM_REQUIRE_PROGRAMS := 1
 

@@ -11,7 +11,7 @@ RECEIVER_SUITES := test-receiver-faults test-receiver-faults-newest test-returns
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
 test-plain: test-tools $(PYTHON_READY)
-	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
+	unset QUORUM_OPTIMISE QUORUM_COMMIT QUORUM_SLOW_TESTS PYTHONPATH; swift build && swift test
 
 # It only computes, so `check-release` gives it the CPU time that the other suites leave.
 ## tests the rules with Prometheus 3

@@ -1,5 +1,6 @@
 import ClusterHealth
 import RaftCore
+import TestSupport
 import Testing
 import WireFormat
 
@@ -55,7 +56,7 @@ private struct Importer {
     }
 }
 
-@Suite struct SourceTests {
+@Suite(.slow) struct SourceTests {
     /// Each step with the targets after it.
     private static let courses: [KeyValuePairs<String, String>] = [
         ["P w1 w2": "w1 w2", "P w1": "w1 w2?", "P fails": "w1 w2?", "P": "w1 w2?", "P w1": "w1 w2?", "P w1": "w1"],

@@ -1,11 +1,12 @@
 import RaftCore
+import TestSupport
 import Testing
 import WireFormat
 
 @testable import ClusterHealth
 @testable import NodeReplica
 
-@Suite struct UptimeReplicationTests {
+@Suite(.slow) struct UptimeReplicationTests {
     private func agree(_ cluster: inout VirtualCluster, within limit: Duration) -> Bool {
         cluster.run(for: limit) { all in all.nodes.values.allSatisfy { $0.replica.view == all.nodes.values[0].replica.view } }
     }

@@ -1,7 +1,8 @@
 import Foundation
+import TestSupport
 import Testing
 
-struct DeliverySimulationTests {
+@Suite(.slow) struct DeliverySimulationTests {
     /// `QUORUM_DELIVERY_SEEDS` asks for more runs.
     @Test func aPageArrivesOrIsReportedMissing() {
         let seeds = ProcessInfo.processInfo.environment["QUORUM_DELIVERY_SEEDS"].flatMap(UInt64.init) ?? 20

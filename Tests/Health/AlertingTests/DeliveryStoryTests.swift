@@ -1,10 +1,11 @@
 import Alerting
 import ClusterHealth
 import StatusDocuments
+import TestSupport
 import Testing
 
 /// Cases that are too rare to leave to the seeds. The simulation's checks run in them too.
-struct DeliveryStoryTests {
+@Suite(.slow) struct DeliveryStoryTests {
     private func calm(_ story: (inout DeliverySimulation) throws -> Void) rethrows {
         var world = DeliverySimulation(seed: nil)
         world.wait(20)

@@ -2,10 +2,11 @@ import Alerting
 import ClusterHealth
 import Foundation
 import RaftCore
+import TestSupport
 import Testing
 
 /// Gateways and reboots, from the probes to the receivers. `OwnerChecks` runs in each story.
-struct SiteStoryTests {
+@Suite(.slow) struct SiteStoryTests {
     private typealias Host = Site.Host
 
     private static let gateway: Host = Host(name: "gateway")

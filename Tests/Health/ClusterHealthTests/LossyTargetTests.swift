@@ -1,9 +1,10 @@
 import ClusterHealth
 import RaftCore
+import TestSupport
 import Testing
 
 /// Targets that lose packets rarely change their state. Each run draws its losses from its seed.
-@Suite struct LossyTargetTests {
+@Suite(.slow) struct LossyTargetTests {
     /// The hours at which a prober changes its mind about one target that fails so many of 1,000 probes.
     private func changes(thousandths: UInt64, seed: UInt64, hours: Double) -> [Double] {
         var lots = SeededLots(seed: seed)

@@ -1,10 +1,11 @@
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ClusterHealth
 
 /// Targets that all probers lose are down. Probers that lose their own uplink cause no "down".
-@Suite struct MassFailureTests {
+@Suite(.slow) struct MassFailureTests {
     private static let failures = [TargetProblem.silent, TargetProblem(.unreachable)]
 
     @Test(arguments: [1, 10, 18, 19, 20], [1, 2, 3, 5])

@@ -1,10 +1,11 @@
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ClusterHealth
 
 /// What the loss of probers, or of their uplinks, does to targets.
-@Suite struct ProberToleranceTests {
+@Suite(.slow) struct ProberToleranceTests {
     @Test(arguments: [(3, 1), (4, 1), (5, 1), (5, 2), (7, 2)])
     func `as many probers may stop as the leader says, and no more`(voters: Int, lacking: Int) throws {
         var cluster = ProbingCluster(voters: voters, targets: 6)

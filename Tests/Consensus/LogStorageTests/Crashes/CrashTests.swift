@@ -2,12 +2,13 @@ import FaultyFileSystem
 import Foundation
 import LogStorage
 import RaftCore
+import TestSupport
 import Testing
 
 /// The real store on disks that lose power at any write and at any sync: what was acknowledged is there, and besides it at most the one
 /// transaction that was under way, as a whole.
-@Suite struct CrashTests {
-    /// More than the usual ones: `QUORUM_CRASH_RUNS=20000 swift test --filter CrashTests`.
+@Suite(.slow) struct CrashTests {
+    /// More than the usual ones: `QUORUM_CRASH_RUNS=20000 make test-some TESTS=LogStorageTests FILTER=CrashTests`.
     static let runs = ProcessInfo.processInfo.environment["QUORUM_CRASH_RUNS"].flatMap { UInt64($0) } ?? 200
 
     @Test func whatWasAcknowledgedSurvivesALossOfPowerAtAnyStep() throws {
