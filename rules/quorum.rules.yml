@@ -326,7 +326,8 @@ groups:
 
       - alert: QuorumTwoLeaders
         expr: |
-          count by (cluster, job, id) (group by (cluster, job, instance, id) (quorum_cluster_info
+          count by (cluster, job, id) (group by (cluster, job, instance, id) (
+            label_replace(quorum_cluster_info, "id", "$1", "exported_id", "(.+)")
             and on (cluster, job, instance) (quorum_raft_is_leader and min_over_time(quorum_raft_is_leader[3m]) == 1)
             unless on (cluster, job, instance) last_over_time(up[5m]) == 0)) > 1
           or group by (cluster, job, id) (ALERTS{alertname="QuorumTwoLeaders", alertstate="firing"})
@@ -568,7 +569,8 @@ groups:
           runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumproberoverloaded{{ end }}'
       - alert: QuorumServersNotProbed
         expr: |
-          (sum without (result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])) > 0)
+          (sum without (result, exported_result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])
+            or increase(quorum_target_probes_total{exported_result=~"none|name server silent"}[10m])) > 0)
           * on (cluster, job, instance) group_left (member) topk by (cluster, job, instance) (1, last_over_time(quorum_node_info[15m]))
           unless on (cluster, job, instance) (quorum_resolver_failing == 1 or increase(quorum_target_probes_overloaded_total[10m]) > 0)
         for: 15m
