@@ -530,7 +530,7 @@ groups:
         expr: |
           max by (cluster, job) (last_over_time(quorum_view_unplanned_elections_total[90s]))
           - min by (cluster, job) (min_over_time(quorum_view_unplanned_elections_total[15m]))
-          > clamp_min(count by (cluster, job) (group by (cluster, job, member) (quorum_member_info{role!="learner"})), 3)
+          > clamp_min(count by (cluster, job) (group by (cluster, job, member) (quorum_member_info{role!="learner", exported_role!="learner"})), 3)
         for: 2m
         keep_firing_for: 5m
         labels: {severity: warning}
@@ -545,7 +545,7 @@ groups:
         expr: |
           max by (cluster, job) (last_over_time(quorum_unwatched_seconds_total[90s]))
           - min by (cluster, job) (min_over_time(quorum_unwatched_seconds_total[1d])) > 0
-          and count by (cluster, job) (group by (cluster, job, member) (quorum_member_info{role!="learner"})) > 1
+          and count by (cluster, job) (group by (cluster, job, member) (quorum_member_info{role!="learner", exported_role!="learner"})) > 1
         for: 2m
         keep_firing_for: 1h
         labels: {severity: warning}
