@@ -229,7 +229,8 @@ groups:
             and ALERTS{alertname="QuorumProbersMissing"}
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s])
             and on (cluster, job, probers) count_over_time(group by (cluster, job, probers) (
-              last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s]))[165s:15s]) >= 11)
+              last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
+              or quorum_alert_due{alertname="QuorumProbersMissing"})[165s:15s]) >= 11)
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &unknown
@@ -250,7 +251,8 @@ groups:
             and ALERTS{alertname="QuorumServersUnwatched"}
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s])
             and on (cluster, job) count_over_time(group by (cluster, job) (
-              last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s]))[195s:15s]) >= 13)
+              last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
+              or quorum_alert_due{alertname="QuorumServersUnwatched"})[195s:15s]) >= 13)
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: *unknown

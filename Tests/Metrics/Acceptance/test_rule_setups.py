@@ -97,6 +97,12 @@ def test_an_edit_of_the_team_moves_the_alert_after_minutes_without_a_view(evalua
     evaluate(inputs, firing(1, 'team="old"', 0, 360) + firing(1, 'team="new"', 360, 600) + firing(0, 'team="old"', 360, 600))
 
 
+@pytest.mark.parametrize("every", [60, 90, 120])
+@pytest.mark.parametrize("alert", [*OUTAGES, "QuorumProbersMissing", "QuorumServersUnwatched"])
+def test_slow_scrapes_lose_no_page(evaluate, alert, every):
+    evaluate([due(alert, every=every), series("quorum_view_term", every=every)], firing(1, f'alertname="{alert}"', 375, 390))
+
+
 def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
     evaluate([due("QuorumServerDown", end=120), series("quorum_view_term", end=120)], firing(1, 'team="ops"', 0, 600),
              with_label("QuorumServerDown", "team: ops"))
