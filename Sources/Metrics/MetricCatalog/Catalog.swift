@@ -72,23 +72,25 @@ public enum Catalog {
         return tracked.map { $0.family(view) }
     }
 
-    /// All definitions as a Markdown table, for `docs/metrics.md`; ends in a line feed. Linear in the number of definitions.
+    /// All definitions as two Markdown tables with headings, for `docs/metrics.md`: the leader's, and those of every node. Ends in a line
+    /// feed. Linear in the number of definitions.
     ///
     /// Labels that only targets have are in brackets.
-    public static func markdownTable() -> String {
-        var table = "| metric | type | labels | exported by | description |\n| --- | --- | --- | --- | --- |\n"
+    public static func markdownTables() -> String {
+        let head: String = "\n\n| metric | type | labels | description |\n| --- | --- | --- | --- |\n"
+        var ofLeader: String = "### From the leader" + head
+        var ofEveryNode: String = "### From every node" + head
         for definition in all {
             let labels = (definition.labels.map { "`\($0)`" } + definition.targetLabels.map { "(`\($0)`)" }).joined(separator: " ")
-            let scope =
-                switch definition.scope {
-                // `quorum_raft_failure_tolerance` has the scope `.everyNode` because it needs no leadership check, but only a leader
-                // exports it.
-                case .everyNode: definition.help.hasSuffix("leader only") ? "leader" : "every node"
-                case .confirmedLeader: "leader"
-                }
-            table += "| `\(definition.name)` | \(definition.type.rawValue) | \(labels) | \(scope) | \(escaped(definition.help)) |\n"
+            let row: String = "| `\(definition.name)` | \(definition.type.rawValue) | \(labels) | \(escaped(definition.help)) |\n"
+            // `quorum_raft_failure_tolerance` has the scope `.everyNode` because it needs no leadership check, but only a leader has it.
+            if definition.scope == .confirmedLeader || definition.help.hasSuffix("leader only") {
+                ofLeader += row
+            } else {
+                ofEveryNode += row
+            }
         }
-        return table
+        return ofLeader + "\n" + ofEveryNode
     }
 
     /// Escapes vertical bars, which would end the Markdown table's cell.

@@ -72,15 +72,17 @@ import Testing
         #expect(Set(definition.labels).count == definition.labels.count)
     }
 
-    @Test func `The table for the documentation has a row for each definition`() {
-        let rows = Catalog.markdownTable().split(separator: "\n")
-        #expect(rows.count == Catalog.all.count + 2)
-        for (row, definition) in zip(rows.dropFirst(2), Catalog.all) {
-            #expect(row.hasPrefix("| `\(definition.name)` | \(definition.type.rawValue) | "))
-            #expect(row.hasSuffix(" | \(definition.help) |"))
+    @Test func `The tables for the documentation have a row for each definition`() throws {
+        let tables = Catalog.markdownTables().split(separator: "### From every node")
+        try #require(tables.count == 2)
+        let rows = tables.flatMap { $0.split(separator: "\n") }.filter { $0.hasPrefix("| `") }
+        #expect(rows.count == Catalog.all.count)
+        for definition in Catalog.all {
+            let start = "| `\(definition.name)` | \(definition.type.rawValue) | "
+            #expect(rows.contains { $0.hasPrefix(start) && $0.hasSuffix(" | \(definition.help) |") })
         }
-        #expect(rows.contains { $0.contains("| `peer` | every node |") })
-        #expect(rows.contains { $0.contains("| `member` `state` (`role`) | leader |") })
+        #expect(tables[0].contains("| `member` `state` (`role`) |") && tables[0].contains("`quorum_raft_failure_tolerance`"))
+        #expect(tables[1].contains("| `quorum_link_up` | gauge | `peer` |"))
     }
 }
 

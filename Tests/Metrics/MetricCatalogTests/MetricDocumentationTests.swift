@@ -11,7 +11,7 @@ import Testing
         let parts = text.components(separatedBy: "<!-- metrics -->")
         let rest = try #require(parts.last?.components(separatedBy: "<!-- /metrics -->"))
         try #require(parts.count == 2 && rest.count == 2, "docs/metrics.md has no place for the table")
-        let expected = "\n" + Catalog.markdownTable() + "\n"
+        let expected = "\n" + Catalog.markdownTables() + "\n"
         if ProcessInfo.processInfo.environment["QUORUM_WRITE_DOCS"] == "1" {
             let whole = parts[0] + "<!-- metrics -->" + expected + "<!-- /metrics -->" + rest[1]
             try whole.write(to: document, atomically: true, encoding: .utf8)
