@@ -223,8 +223,8 @@ def test_the_page_has_every_alert() -> None:
 
 
 def test_the_page_has_every_kind() -> None:
-    rows = [
-        (f"[`{kind.name}`](runbooks.md#{kind.heading.lower()})", duration(kind.seconds) if kind.alert else "never alerts",
-         f"`{kind.alert}`" if kind.alert else NONE)
-        for kind in kinds()]
-    expect_generated("docs/alerts.md", "findings", table(("kind", "delay", "alert name"), rows))
+    links = {kind: f"[`{kind.name}`](runbooks.md#{kind.heading.lower()})" for kind in kinds()}
+    own = [(link, f"`{kind.alert}`") for kind, link in links.items() if kind.heading != kind.name]
+    others = [(link, duration(kind.seconds) if kind.alert else "never alerts") for kind, link in links.items() if kind.heading == kind.name]
+    expect_generated("docs/alerts.md", "findings", "\n".join([
+        table(("kind", "delay"), others), "These kinds have an alert of their own:\n", table(("kind", "alert"), own)]))

@@ -14,7 +14,9 @@ Row = tuple[str, str]
 ELSEWHERE = {"serve": "[Options](options.md) lists the flags.\n"}
 # An option with the same text in so many commands is described once.
 COMMON_FROM = 5
-COMMON_INTRODUCTION = "Many commands share these options. Each command's usage line shows which of them it takes.\n"
+COMMON_INTRODUCTION = "Many commands share these options.\n"
+# The head of the page says which commands take these.
+IMPLIED = re.compile(r" \[--(admin\.socket|storage\.path|http\.config\.file) <\w+>]")
 
 
 @dataclass
@@ -60,7 +62,7 @@ def parameter_table(parameters: list[Row]) -> str:
 def section(command: Help, common: list[Row]) -> str:
     blocks = [f"{'#' * (2 + command.name.count(' '))} {command.name}\n", markdown(command.summary) + "\n"]
     if not command.children:
-        blocks.append("".join(f"    {line}\n" for line in usage_lines(command.usage)))
+        blocks.append("".join(f"    {line}\n" for line in usage_lines(IMPLIED.sub("", command.usage))))
     for paragraph in command.paragraphs:
         blocks.append(f"```\n{re.sub(r'(?m)^ +', '', paragraph)}\n```\n" if paragraph.startswith(" ") else markdown(paragraph) + "\n")
     blocks += [f"Without a subcommand, it runs `{command.name} {label.split()[0]}`.\n" for label, _ in command.children if " " in label]
@@ -87,7 +89,7 @@ def test_the_page_has_the_help_of_every_command(binary: Path) -> None:
     assert {"serve", "members can-stop", "certificates show"} <= {command.name for command in commands}
     counts = Counter(row for command in commands for row in command.parameters if row[0].startswith("-"))
     common = sorted((row for row, count in counts.items() if count >= COMMON_FROM), key=lambda row: row[0].lstrip("-"))
-    overview = [(f"[`{one.name}`](#{one.name.replace(' ', '-')})", markdown(one.summary)) for one in commands if not one.children]
+    overview = [(f"[`{one.name}`](#{one.name})", markdown(one.summary)) for one in commands if " " not in one.name]
     expect_generated("docs/commands.md", "commands", "\n".join([
         table(("command", "what it does"), overview), "## Common options\n", COMMON_INTRODUCTION,
         parameter_table(common), *(section(command, common) for command in commands)]))
