@@ -1,8 +1,6 @@
 import WireFormat
 
 /// Decides on the leader whether the address in a member's hello replaces the stored one.
-///
-/// The table is in docs/membership.md, under "Which address counts".
 struct AddressRule {
     /// Whether certificates prove the nodes' names. Without them, any node that claims a member's incarnation could change its address.
     let provesNames: Bool
