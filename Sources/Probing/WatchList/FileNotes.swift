@@ -8,7 +8,7 @@ struct FileNotes {
     private(set) var errors = NoteLines()
     private(set) var warnings = NoteLines()
     /// Compiles the patterns in the file's conditions.
-    let patterns: PatternBudget = PatternBudget()
+    let patterns: PatternBudget = .forTargetList()
 
     /// Creates empty notes for a file. Messages show `path`, so pass it as the user would write it.
     init(path: String) { self.path = path }

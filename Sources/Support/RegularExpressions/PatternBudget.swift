@@ -5,6 +5,8 @@ public final class PatternBudget {
     /// The compiled patterns by their text, so that a repeated pattern costs nothing.
     private var known: [[UInt8]: RegularExpression] = [:]
     private var instructionsLeft: Int = 600_000
+    /// The instructions that are free for each pattern, whatever its length.
+    private let allowance: Int
 
     /// The instructions that are free for each byte of a pattern. Ordinary patterns need no more, and the file's size limits them.
     private static let freeInstructions: Int = 4
@@ -15,7 +17,10 @@ public final class PatternBudget {
     public static let exhaustion: String =
         #"the regular expressions of the file are too large; use fewer counted repetitions of Unicode classes, such as \pL{1,200}"#
 
-    public init() {}
+    public init(allowance: Int = 0) { self.allowance = allowance }
+
+    /// Each of a list's thousands of targets may have a pattern of its own, so one with a Unicode class or `.{1,200}` costs nothing.
+    public static func forTargetList() -> PatternBudget { PatternBudget(allowance: 4_000) }
 
     public var isExhausted: Bool { instructionsLeft < 0 }
 
@@ -24,7 +29,7 @@ public final class PatternBudget {
         if known[key] == nil, !isExhausted {
             do {
                 let compiled: RegularExpression = try RegularExpression(pattern)
-                instructionsLeft -= max(0, compiled.programSize - Self.freeInstructions * key.count)
+                instructionsLeft -= max(0, compiled.programSize - allowance - Self.freeInstructions * key.count)
                 if !isExhausted { known[key] = compiled }
             } catch {
                 if error.isTooLarge { instructionsLeft -= Self.abandonedInstructions }

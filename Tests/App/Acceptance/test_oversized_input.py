@@ -43,6 +43,12 @@ def conditions(patterns):
                        for number, pattern in enumerate(patterns)])
 
 
+@pytest.mark.parametrize(("count", "pattern"), [(600, r"\pL+"), (2000, ".{1,64}")])
+def test_each_target_may_have_an_ordinary_pattern_of_its_own(binary, tmp_path, count, pattern):
+    (tmp_path / "list.json").write_text(conditions([f"^h{number} {pattern}$" for number in range(count)]))
+    subprocess.run([binary, "check-config", "--watch.file=list.json"], cwd=tmp_path, check=True, capture_output=True, timeout=120)
+
+
 def test_the_patterns_of_a_target_file_share_a_budget(binary, tmp_path):
     (tmp_path / "list.json").write_text(conditions([rf"{number}\pL{{1,200}}" for number in range(100)]))
     assert "fewer counted repetitions" in refusal(binary, tmp_path, "check-config", "--watch.file=list.json")

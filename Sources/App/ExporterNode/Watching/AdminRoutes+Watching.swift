@@ -120,7 +120,7 @@ extension AdminRoutes {
         }
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
-        let patterns: PatternBudget = PatternBudget()
+        let patterns: PatternBudget = .forTargetList()
         for item in document.targets {
             if Target.hasUser(item.address) {
                 throw HTTPError.badRequest("\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one")
