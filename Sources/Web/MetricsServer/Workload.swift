@@ -19,14 +19,11 @@ struct Workers: Sendable {
     private let documents: (gate: RequestGate, thread: QueueExecutor)
     private let largeDocuments: (gate: RequestGate, thread: QueueExecutor)
 
-    /// The most large documents that wait or are being built. Each can take a second, and a response must be ready within a minute.
-    private static let maximumLargeDocuments: Int = 16
-
     init(limits: WebLimits) {
         urgent = RequestGate(maximum: limits.requests)
         status = (RequestGate(maximum: limits.requests), QueueExecutor(name: "status"))
         documents = (RequestGate(maximum: limits.requests), QueueExecutor(name: "documents"))
-        largeDocuments = (RequestGate(maximum: min(limits.requests, Self.maximumLargeDocuments)), QueueExecutor(name: "large documents"))
+        largeDocuments = (RequestGate(maximum: limits.requests), QueueExecutor(name: "large documents"))
     }
 
     /// Runs `respond` on the workload's thread. Returns nil if the request counts against a limit that is reached.

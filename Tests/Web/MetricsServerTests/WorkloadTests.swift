@@ -19,7 +19,7 @@ import Testing
         let scrape = Route(.get, "/metrics", always: .urgent) { _ in .text("scraped") }
         let other = Route(.get, "/other", always: flooded == .document ? .largeDocument : .document) { _ in .text("other") }
         let status = Route(.get, "/status", always: .status) { _ in .text("status") }
-        let admitted = flooded == .document ? 40 : 16
+        let admitted = 40
         try await withServer([slow, scrape, other, status]) { server async throws in
             try await withThrowingTaskGroup(of: Int.self) { group in
                 for _ in 0..<50 { group.addTask { try await server.get("/slow").status } }
