@@ -133,7 +133,7 @@
           delay: 3
           changed_when: apply.rc == 0 and (apply.stdout | from_json).has_changes
         - name: Show the changes
-          ansible.builtin.debug: {msg: "{{ (apply.stdout | from_json).changes }}"}
+          ansible.builtin.debug: {msg: "{{ (apply.stdout | from_json).changes | default({}) }}"}
           when: apply is changed
       always:
         - name: Remove the private file
