@@ -21,7 +21,10 @@ private struct World {
     private let start = ContinuousClock.now
 
     var now: ContinuousClock.Instant { start + .seconds(second) }
-    var verdict: DatabaseVerdict? { logins.lastVerdict(at: now) }
+    var verdict: DatabaseVerdict? {
+        var copy = logins
+        return copy.lastVerdict(at: now)
+    }
 
     /// Each target is probed every 5 s.
     mutating func run(seconds: Int, targets: Int = 1) {
@@ -73,6 +76,18 @@ struct MySQLLoginTests {
         #expect(world.began.count == 300)
         #expect(world.verdict == response.verdict)
         #expect(world.logins.isBlank == (response == .accepted))
+    }
+
+    @Test func `a healthy server keeps its verdict only while probes outlast its logins`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        for (outlasts, verdict) in [(true, nil), (true, .up()), (false, nil)] as [(Bool, DatabaseVerdict?)] {
+            #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+            logins.greeted(at: now)
+            if outlasts { #expect(logins.lastVerdict(at: now) == verdict) }
+            logins.ended(with: .accepted, after: .seconds(outlasts ? 6 : 0), at: now)
+            #expect(logins.isBlank == !outlasts)
+        }
     }
 
     @Test(arguments: [1, 50]) func `a day without the account holds one connection at most, and seldom`(targets: Int) {
