@@ -44,12 +44,14 @@ public struct KnownContents: Equatable, Sendable {
 
     /// Whether the node must not report the list, although the cluster would take it for an edit. That is so for the template of `init`,
     /// which would remove all targets. With `--watch.protect`, it is also so for each edit that follows, until the files are the active list
-    /// again. The cluster cannot hold these edits back, because it has never heard of the template.
+    /// again. The cluster cannot hold these edits back, because it has never heard of the template. An edit may replace a single target,
+    /// because the guides have each user add one for a test, and delete it again.
     public func withholds(_ list: ListDigest, from reading: LoadedTargets, of node: NodeID, in targetSet: TargetSet, isProtected: Bool)
         -> Bool
     {
         guard targetSet.files[node]?.differs(from: list) == true, targetSet.list?.digest.differs(from: list) == true else { return false }
-        return (reading.isTemplate || (isProtected && readings.last?.isWithheld == true)) && !targetSet.listedTargets.isEmpty
+        if reading.isTemplate { return !targetSet.listedTargets.isEmpty }
+        return isProtected && readings.last?.isWithheld == true && targetSet.listedTargets.count > 1
     }
 
     /// Records which list the files' current content has produced. If nothing is recorded yet, this may read the files again, which blocks

@@ -159,6 +159,18 @@ def test_a_file_without_a_list_removes_no_target(tmp_path, start_cluster, flags)
     wait_for_count(cluster, 0)
 
 
+@pytest.mark.parametrize(("edit", "count"), [(TEMPLATE + SIXTY, 60), ("[]\n", 0)], ids=["targets", "none"])
+def test_an_edit_applies_after_the_guides_test_target_was_deleted(tmp_path, start_cluster, edit, count):
+    file = tmp_path / "targets.yml"
+    file.write_text(TEMPLATE + ONE_MORE)
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", names="a")
+    wait_for_count(cluster, 1)
+    file.write_text(TEMPLATE)
+    assert "would remove 1 target" in finding(cluster, "list_held")
+    file.write_text(edit)
+    wait_for_count(cluster, count)
+
+
 def test_the_same_edits_reach_the_machines_at_different_times(tmp_path, start_cluster):
     def write(name, count):
         (tmp_path / f"{name}.yml").write_text(f"- targets: {json.dumps([f'{HOST}:{port + 1}' for port in range(count)])}")
