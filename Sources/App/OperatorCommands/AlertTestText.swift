@@ -4,7 +4,11 @@ import StatusDocuments
 struct AlertTestText {
     let document: AlertingDocument
 
-    var hasPassed: Bool { document.alertmanagers.allSatisfy { Self.failure(of: $0) == nil && $0.heartbeatReceivers != nil } }
+    var hasPassed: Bool {
+        let isUnsent: Bool =
+            document.alertmanagers.contains { $0.testResult == .missing } && !document.alertmanagers.contains { $0.testResult == .sent }
+        return !isUnsent && document.alertmanagers.allSatisfy { Self.failure(of: $0) == nil && $0.heartbeatReceivers != nil }
+    }
 
     var lines: [String] {
         let rows: [[String]] = document.alertmanagers.map { one in

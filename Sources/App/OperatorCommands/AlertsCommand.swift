@@ -16,7 +16,7 @@ public struct AlertsCommand: ParsableCommand {
                 The alert is critical, so it pages, and resolves after a minute. The command prints each Alertmanager's receivers for the \
                 test alert and for the heartbeat, and waits up to 90 s for the notification. It exits with 1 if an Alertmanager does not \
                 list the test alert or the heartbeat, or has no receiver for the test alert. It also exits with 1 if the notification \
-                fails or hangs.
+                fails, hangs or is not sent in that time.
                 """)
 
         @OptionGroup var options: NodeOptions

@@ -17,11 +17,14 @@ struct AlertTestTextTests {
         #expect(!text(test: ["pager"], empty: [], isSuppressed: true).hasPassed)
     }
 
-    @Test func aWaitThatRunsOutIsANote() {
+    @Test func aWaitThatRunsOutFailsUnlessAPeerHasSent() {
         var document = text(test: ["pager"], empty: []).document
         document.alertmanagers[0].testResult = .missing
         let result = AlertTestText(document: document)
-        #expect(result.hasPassed && result.lines.last?.hasPrefix("No notification has left http://a:9093 yet.") == true)
+        #expect(!result.hasPassed && result.lines.last?.hasPrefix("No notification has left http://a:9093 yet.") == true)
+        document.alertmanagers.append(document.alertmanagers[0])
+        document.alertmanagers[1].testResult = .sent
+        #expect(AlertTestText(document: document).hasPassed)
     }
 
     @Test(arguments: [(nil, "cannot be read"), (["heartbeat"], "dead man's switch")] as [([String]?, String)])
