@@ -32,7 +32,8 @@ extension Catalog {
     /// The metrics about alert delivery. They have no series without `--alert.alertmanager`.
     static let alerting: [Metric<NodeFacts>] = [
         .gauge(
-            "quorum_alerts_delivering", help: "Whether this node can post to any Alertmanager; if so, the bundled rules do not page",
+            "quorum_alerts_delivering",
+            help: "Whether this node can post to any Alertmanager; if so, the bundled rules leave QuorumNoLeader to it",
             .value { $0.alerting?.delivers }),
         .gauge(
             "quorum_alert_settings_differ", help: "Whether the leader posts no alerts, or has other alert settings than this node",
