@@ -68,6 +68,7 @@ struct CachedName {
     private static let never: Int64 = -1
     private static let maximumAddresses = 16
     private static let longestTTLSeconds: UInt32 = 3_600
+    /// A vanished name that returns for less than this can be missed. With a hold above a minute, its two outages can then page as one.
     private static let longestBackoffSeconds: Int64 = 30
     /// Failed probes cannot expire addresses sooner than `shortestLife` after a lookup, or force a search of all domains sooner than
     /// `betweenSearches` after the last one. This limits the lookups of a name that many failing targets share.

@@ -63,7 +63,7 @@ final class LocalNameQueries: NameQueries {
     func schedule(after delay: Int64, _ body: @escaping () -> Void) { servers.schedule(after: delay, body) }
 
     /// Replaces a wildcard's reply with `noData`. A real record, such as `db.local.corp.example`, still counts if its addresses differ from
-    /// the wildcard's.
+    /// the wildcard's. So a wildcard whose addresses change with each query is not recognised.
     private func discardWildcard(in reply: Reply, to question: Question, _ completion: @escaping (Reply) -> Void) {
         let former: WildcardCheck? = resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] }
         guard usesMulticast || former != nil, case .found(let found, let ttl) = reply else { return completion(reply) }

@@ -3,7 +3,8 @@ import Addresses
 /// Reads one HTTP/1 response. Source: RFC 9112.
 ///
 /// It accepts what browsers and Go accept and strict parsers do not: bare line feeds, extra spaces, unknown versions, folded headers, odd
-/// bytes in headers, and a length that is empty, repeated or contradicted by chunking.
+/// bytes in headers, and a length that is empty, repeated or contradicted by chunking. Unlike Go, it also accepts bare line feeds in
+/// chunked bodies, and `Transfer-Encoding: identity`.
 struct HTTP1Parser {
     /// The bytes that followed a response with status 101. They belong to the next protocol.
     private(set) var upgradedBytes: [UInt8] = []

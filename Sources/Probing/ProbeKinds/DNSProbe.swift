@@ -54,6 +54,7 @@ public final class DNSProbe: ConfigurableKind {
         let message = query.message(id: .random(in: .min ... .max))
         run.resolve(server, .preferred(preference)) { [self] addresses in
             guard usesTCP else {
+                // Unlike blackbox_exporter, this accepts a response above 512 bytes.
                 return run.sendDatagram(message, to: addresses[0], port: port, source: source) {
                     run.begin("request")
                 } receive: { [self] response in

@@ -5,7 +5,7 @@ import WireFormat
 @testable import ClusterHealth
 @testable import NodeReplica
 
-/// Which address counts, as in docs/membership.md. An operator has added the member as `d.example:1`.
+/// Which address counts, as `AddressRule` decides. An operator has added the member as `d.example:1`.
 @Suite struct AddressTests {
     /// Each row says whether the node's address wins: when it is alone, when the leader has reached it there, and otherwise.
     private static let table: [(own: String, isGuessed: Bool, wins: [Bool])] = [

@@ -1,7 +1,8 @@
 """Counts the entries that a healthy target holds in the prober's connection table, beside blackbox_exporter. Exits with 1 above 5.
 
 Each prober is behind a stateful firewall, and probes nginx on 20 ports for each kind, every 5 s. The count is the mean of 30 s, after the
-two minutes for which Linux keeps a closed connection.
+two minutes for which Linux keeps a closed connection. A TCP target holds one more entry for two minutes in every five, when the prober
+tests whether its server may be reset.
 """
 
 import argparse

@@ -5,7 +5,8 @@ public import RaftCore
 ///
 /// The node normally uses the host of its address in the Raft configuration, because an operator may have chosen that address. But the
 /// stored address goes stale when the machine gets a new name or IP address. So the node falls back to the default URL while all other
-/// running members report the stored address as stale.
+/// running members report the stored address as stale. If another member has taken the stored IP address, the members try that address
+/// again only after one of the two has restarted.
 struct OwnURL: Equatable, Sendable {
     private let configured: String
     /// When the stored address last counted as stale. Nil if it never has, or once `memory` has passed since then. Also nil for the only

@@ -9,7 +9,7 @@ public struct EchoOptions: Sendable {
     public var payloadSize = 28
     /// The packet's TTL or IPv6 hop limit; nil for the system's default.
     public var hopLimit: UInt8?
-    /// Sets the Don't Fragment bit, which only IPv4 has.
+    /// Sets the Don't Fragment bit, which only IPv4 has. That needs no raw socket, unlike in blackbox_exporter.
     public var dontFragment = false
 
     public init() {}
