@@ -212,11 +212,8 @@ groups:
             {{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}"
           runbook_url: "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
 
-  # These say that outages could go unnoticed. The first two count how long their condition has lasted, because a `for` would begin
-  # again when Prometheus restarts. The condition stays true for 75 s after its last sample, which the count allows for.
-  - name: quorum-monitoring
-    interval: 30s
-    rules:
+      # These two count how long their condition has lasted, because a `for` would begin again when Prometheus restarts.
+      # The condition stays true for 75 s after its last sample, which the count allows for.
       - alert: QuorumProbersMissing
         expr: |
           topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
@@ -257,6 +254,10 @@ groups:
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: *unknown
 
+  # These say that outages could go unnoticed.
+  - name: quorum-monitoring
+    interval: 30s
+    rules:
       - alert: QuorumNoView
         # A node knew a leader in the last 90 s, but the latest scrapes have no view, or it is more than 75 s old.
         expr: |

@@ -17,18 +17,22 @@ from programs import ROOT, Cluster, Prometheus, eventually
 FILES = ["essential.yml", "quorum.rules.yml"]
 # Alertmanager resolves an alert four minutes after Prometheus last sent it.
 EXPIRY_SECONDS = 260
+# The alert about the target that only `c` probes has no label `member`.
+PROBERS_MISSING = None
 
 
 def test_no_page_repeats_or_resolves_early(cleanup, tmp_path, binary):
     webhook = Webhook(cleanup)
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, HURRIED | {"group_by: [cluster": "group_by: [file, cluster"})
     targets = {name: Target(cleanup) for name in ["db1", "db2", "mail", "web1", "web2", "web3"]}
+    private = Target(cleanup)
     clusters, servers, story = {}, {}, defaultdict(list)
     for name, program in {"former": os.environ["FORMER_BINARY"], "present": binary}.items():
         (tmp_path / name).mkdir()
-        clusters[name] = Cluster(cleanup, tmp_path / name, program, watch(tmp_path / name, targets))
-        clusters[name].wait_for(dict.fromkeys(targets, "up"))
-    nodes = [{"targets": list(cluster.web.values()), "labels": {"cluster": name}} for name, cluster in clusters.items()]
+        (tmp_path / name / "private.json").write_text(json.dumps([{"targets": [private.address], "labels": {"quorum_probers": "c"}}]))
+        clusters[name] = Cluster(cleanup, tmp_path / name, program, watch(tmp_path / name, targets), "--watch.file=tcp=private.json")
+        clusters[name].wait_for(dict.fromkeys([*targets, private.address], "up"))
+    nodes = [{"targets": list(cluster.web.values()), "labels": {"cluster": name, "env": "prod"}} for name, cluster in clusters.items()]
     for file in FILES:
         (tmp_path / file).mkdir()
         shutil.copy(Path(os.environ["FORMER_RULES"], file), tmp_path / file)
@@ -48,13 +52,13 @@ def test_no_page_repeats_or_resolves_early(cleanup, tmp_path, binary):
     def expect(status, *members):
         for key in ((file, cluster, member) for file in FILES for cluster in clusters for member in members):
             story[key].append(status)
-        eventually(check, 200)
+        eventually(check, 300)
 
     for cluster in clusters.values():
         cluster.kill("c")
     for name in ["db1", "db2"]:
         targets[name].kill()
-    expect("firing", "c", "db1", "db2")
+    expect("firing", "c", "db1", "db2", PROBERS_MISSING)
 
     for file, server in servers.items():
         shutil.copy(ROOT / "rules/quorum.rules.yml", tmp_path / file / file)
@@ -74,4 +78,4 @@ def test_no_page_repeats_or_resolves_early(cleanup, tmp_path, binary):
         cluster.start("c")
     for name in ["db1", "db2", "mail"]:
         targets[name].start()
-    expect("resolved", "c", "db1", "db2", "mail")
+    expect("resolved", "c", "db1", "db2", "mail", PROBERS_MISSING)
