@@ -213,7 +213,7 @@ groups:
           runbook_url: "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
 
       # These two count how long their condition has lasted, because a `for` would begin again when Prometheus restarts.
-      # The condition stays true for 75 s after its last sample, which the count allows for.
+      # The condition stays true for 75 s after its last sample, which the count allows for, or until a slower scrape arrives.
       - alert: QuorumProbersMissing
         expr: |
           topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
@@ -227,7 +227,7 @@ groups:
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s])
             and on (cluster, job, probers) count_over_time(group by (cluster, job, probers) (
               last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
-              or quorum_alert_due{alertname="QuorumProbersMissing"})[165s:15s]) >= 11)
+              or quorum_alert_due{alertname="QuorumProbersMissing"} unless on (cluster, job) last_over_time(quorum_view_term[75s]))[165s:15s]) >= 11)
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &unknown
@@ -249,7 +249,7 @@ groups:
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s])
             and on (cluster, job) count_over_time(group by (cluster, job) (
               last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
-              or quorum_alert_due{alertname="QuorumServersUnwatched"})[195s:15s]) >= 13)
+              or quorum_alert_due{alertname="QuorumServersUnwatched"} unless on (cluster, job) last_over_time(quorum_view_term[75s]))[195s:15s]) >= 13)
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: *unknown

@@ -103,6 +103,12 @@ def test_slow_scrapes_lose_no_page(evaluate, alert, every):
     evaluate([due(alert, every=every), series("quorum_view_term", every=every)], firing(1, f'alertname="{alert}"', 375, 390))
 
 
+@pytest.mark.parametrize("alert", ["QuorumProbersMissing", "QuorumServersUnwatched"])
+def test_two_short_gaps_in_the_probing_do_not_page_behind_federation(evaluate, alert):
+    inputs = [due(alert, start=30, end=255, gap=range(45, 240), ends_stale=False), series("quorum_view_term")]
+    evaluate(inputs, firing(0, f'alertname="{alert}"', 240, 330))
+
+
 def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
     evaluate([due("QuorumServerDown", end=120), series("quorum_view_term", end=120)], firing(1, 'team="ops"', 0, 600),
              with_label("QuorumServerDown", "team: ops"))
