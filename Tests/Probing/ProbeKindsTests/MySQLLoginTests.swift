@@ -90,6 +90,17 @@ struct MySQLLoginTests {
         }
     }
 
+    @Test func `a login without a response ends the verdict of a slow server`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        for response in [.accepted, nil] as [MySQLDialogue.Response?] {
+            #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+            logins.greeted(at: now)
+            logins.ended(with: response, after: .seconds(30), at: now)
+            #expect(logins.lastVerdict(at: now) == response?.verdict)
+        }
+    }
+
     @Test(arguments: [1, 50]) func `a day without the account holds one connection at most, and seldom`(targets: Int) {
         var world = World()
         world.isHardened = true

@@ -93,7 +93,12 @@ struct MySQLLogins {
     ///   - hold: how long ago the probe sent its last message, or zero if it has sent none.
     mutating func ended(with response: MySQLDialogue.Response?, after hold: Duration, at now: Instant) {
         flight = nil
-        if let response { latest = (response.verdict, now) }
+        if let response {
+            latest = (response.verdict, now)
+        } else if latest?.verdict == .up() {
+            // The plugin does not hold the logins of a server that accepts them, so this server may hang.
+            latest = nil
+        }
         if case .refused(let cause, _) = response { obstacle = cause }
         // The plugin neither holds nor forgets anything for a connection that the server has not greeted.
         guard case .greeted = stage else { return }

@@ -21,7 +21,7 @@ public struct MySQLServer: Hashable, Sendable {
         var isIdle: Bool { waiting.isEmpty && knocking.isEmpty }
     }
 
-    /// A healthy server has an entry only while a login is in flight.
+    /// A healthy server has an entry only while a login is in flight, or while its logins outlast their probes.
     private static let entries: Mutex<[MySQLServer: Entry]> = Mutex([:])
     /// This is more than a cluster has targets, but `/probe` can name any number of servers.
     private static let maximumEntries: Int = 65_536
