@@ -5,11 +5,13 @@ public final class PatternBudget {
     /// The compiled patterns by their text, so that a repeated pattern costs nothing.
     private var known: [[UInt8]: RegularExpression] = [:]
     private var instructionsLeft: Int = 600_000
-    /// The instructions that are free for each pattern, whatever its length.
-    private let allowance: Int
+    /// Further instructions, of which each pattern may take only `largestAllowance`.
+    private var allowances: Int
 
     /// The instructions that are free for each byte of a pattern. Ordinary patterns need no more, and the file's size limits them.
     private static let freeInstructions: Int = 4
+    /// This is enough for a Unicode class, or for `.{1,200}`.
+    private static let largestAllowance: Int = 4_000
     /// What a pattern costs that RE2 has given up on.
     private static let abandonedInstructions: Int = 300_000
 
@@ -17,10 +19,10 @@ public final class PatternBudget {
     public static let exhaustion: String =
         #"the regular expressions of the file are too large; use fewer counted repetitions of Unicode classes, such as \pL{1,200}"#
 
-    public init(allowance: Int = 0) { self.allowance = allowance }
+    public init(allowances: Int = 0) { self.allowances = allowances }
 
-    /// Each of a list's thousands of targets may have a pattern of its own, so one with a Unicode class or `.{1,200}` costs nothing.
-    public static func forTargetList() -> PatternBudget { PatternBudget(allowance: 4_000) }
+    /// Each of a list's 20,000 targets may have a pattern of its own with a Unicode class.
+    public static func forTargetList() -> PatternBudget { PatternBudget(allowances: 30_000_000) }
 
     public var isExhausted: Bool { instructionsLeft < 0 }
 
@@ -29,7 +31,10 @@ public final class PatternBudget {
         if known[key] == nil, !isExhausted {
             do {
                 let compiled: RegularExpression = try RegularExpression(pattern)
-                instructionsLeft -= max(0, compiled.programSize - allowance - Self.freeInstructions * key.count)
+                let cost: Int = max(0, compiled.programSize - Self.freeInstructions * key.count)
+                let allowance: Int = min(cost, Self.largestAllowance, allowances)
+                allowances -= allowance
+                instructionsLeft -= cost - allowance
                 if !isExhausted { known[key] = compiled }
             } catch {
                 if error.isTooLarge { instructionsLeft -= Self.abandonedInstructions }
