@@ -78,15 +78,17 @@ struct MySQLLoginTests {
         #expect(world.logins.isBlank == (response == .accepted))
     }
 
-    @Test func `a healthy server keeps its verdict only while probes outlast its logins`() {
+    /// With many targets, probes outlast some of the logins, and not others.
+    @Test func `a healthy server keeps its verdict for a while after a probe has outlasted a login`() {
         var logins = MySQLLogins()
-        let now = ContinuousClock.now
-        for (outlasts, verdict) in [(true, nil), (true, .up()), (false, nil)] as [(Bool, DatabaseVerdict?)] {
+        let start = ContinuousClock.now
+        for (second, outlasts) in [(0, true), (5, false), (10, true), (15, false), (615, false)] {
+            let now = start + .seconds(second)
             #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
             logins.greeted(at: now)
-            if outlasts { #expect(logins.lastVerdict(at: now) == verdict) }
-            logins.ended(with: .accepted, after: .seconds(outlasts ? 6 : 0), at: now)
-            #expect(logins.isBlank == !outlasts)
+            if outlasts { #expect(logins.lastVerdict(at: now) == (second == 0 ? nil : .up())) }
+            logins.ended(with: .accepted, after: .seconds(2), at: now)
+            #expect(logins.isBlank == (second == 615))
         }
     }
 

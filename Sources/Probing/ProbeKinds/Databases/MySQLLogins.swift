@@ -20,8 +20,8 @@ struct MySQLLogins {
     private var pausedUntil: Instant?
     /// What the server's latest response means, and when it came. A greeting does not count, because a full server greets too.
     private var latest: (verdict: DatabaseVerdict, at: Instant)?
-    /// Whether a probe has needed `latest` since the latest login began. The next login may be as slow, so `latest` must stay.
-    private var isVerdictNeeded: Bool = false
+    /// When a probe last needed `latest`, unless that is long ago. Later logins may be as slow, so `latest` must stay.
+    private var verdictNeededAt: Instant?
 
     enum Stage: Equatable {
         case connecting
@@ -53,7 +53,7 @@ struct MySQLLogins {
     var isBlank: Bool {
         let wasUp: Bool = latest.map { $0.verdict == .up() } ?? true
         let hasTrouble: Bool = slowLogins > 0 || obstacle != nil || !wasUp || stage == .connecting || stage == .connected
-        return flight == nil && !hasTrouble && !isVerdictNeeded && tls == MySQLLogins().tls
+        return flight == nil && !hasTrouble && verdictNeededAt == nil && tls == MySQLLogins().tls
     }
 
     /// Whether the server has greeted the login in flight, and may be holding it.
@@ -65,7 +65,7 @@ struct MySQLLogins {
         guard let current = flight else {
             flight = (now, max(timeout, Self.shortestWaitForGreeting))
             stage = .connecting
-            isVerdictNeeded = false
+            if let needed = verdictNeededAt, now - needed > Self.verdictLifetime { verdictNeededAt = nil }
             return .logIn
         }
         if case .greeted(let time) = stage, now - time >= Self.shortestHold { return .knock }
@@ -114,7 +114,7 @@ struct MySQLLogins {
 
     /// The verdict for a probe that has reached the server, but has no response of its own. Nil without a recent response.
     mutating func lastVerdict(at now: Instant) -> DatabaseVerdict? {
-        isVerdictNeeded = true
+        verdictNeededAt = now
         return latest.flatMap { now - $0.at <= Self.verdictLifetime ? $0.verdict : nil }
     }
 }
