@@ -21,7 +21,7 @@ public struct MySQLServer: Hashable, Sendable {
         var isIdle: Bool { waiting.isEmpty && knocking.isEmpty }
     }
 
-    /// A healthy server has an entry only while a login is in flight, or while its logins outlast their probes.
+    /// A healthy server has an entry only while a login is in flight, and for ten minutes after a login has outlasted a probe.
     private static let entries: Mutex<[MySQLServer: Entry]> = Mutex([:])
     /// This is more than a cluster has targets, but `/probe` can name any number of servers.
     private static let maximumEntries: Int = 65_536
