@@ -70,7 +70,7 @@ def test_the_rates_and_the_alert_survive_ordinary_trouble(cleanup, tmp_path, sta
 
     def expect_rates():
         rates = ask(OF_TARGETS, "member")
-        print(ask(OF_TEAM), ask(OF_PROBERS.replace('member="gateway"', 'team="shop"'), "instance"))
+        print(rates, ask(OF_TEAM), ask(OF_PROBERS.replace('member="gateway"', 'team="shop"'), "instance"))
         assert ask(OF_TEAM) == {None: approx(0.04, abs=0.01)} and ask(OF_TEAM.replace("shop", "docs")) == {None: 0}
         assert rates["wiki"] == rates["moved"] == 0 and all(0 <= rate < 0.15 for rate in rates.values())
         return rates
@@ -85,7 +85,8 @@ def test_the_rates_and_the_alert_survive_ordinary_trouble(cleanup, tmp_path, sta
     labels["shop/0"]["member"] = "renamed"
     labels["shop/1"]["rack"] = "r7"
     labels["wiki/1"]["team"] = "sales"
-    labels["new/0"] = {"member": "new", "team": "new", "__watch_interval__": "1h"}
+    # Prometheus can miss the one result of each prober. So `c`, whose failure could be the only result left, does not probe this target.
+    labels["new/0"] = {"member": "new", "team": "new", "__watch_interval__": "1h", "quorum_probers": "a,b"}
     write()
     wait_for_results(RESULTS * 3 // 2)
     rates = expect_rates()
