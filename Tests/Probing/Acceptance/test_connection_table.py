@@ -9,6 +9,7 @@ import time
 from contextlib import ExitStack, suppress
 
 import pytest
+from abilities import need_programs
 from connection_table import ConnectionTable
 from programs import Cluster, eventually, serve
 from sites import Sites
@@ -131,11 +132,42 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
     assert eventually(endings, 30) == {6}
 
 
+class Resets:
+    """Notes the ports on a host's loopback to which a reset goes before the connection has ended in order.
+
+    The connection table cannot tell that, because Linux also resets a few connections after their end. A delayed ACK can leave from
+    another CPU just after the last FIN, and the reply to that ACK finds no socket.
+    """
+
+    # The bits of the mark stand for the client's FIN, the server's FIN, and the ACK after both.
+    RULES = """table inet resets {
+        set ports { type inet_service; flags dynamic; }
+        chain out {
+            type filter hook output priority 0
+            ct mark 7 accept
+            tcp flags & rst == rst add @ports { tcp dport }
+            tcp flags & fin == fin ct direction original ct mark set ct mark | 1
+            tcp flags & fin == fin ct direction reply ct mark set ct mark | 2
+            tcp flags & (fin | rst | ack) == ack ct mark 3 ct mark set 7
+        }
+    }"""
+
+    def __init__(self, host):
+        need_programs("nft")
+        self.nft = [*host.launcher, "nft"]
+        subprocess.run([*self.nft, self.RULES], check=True)
+
+    def ports(self):
+        listed = subprocess.check_output([*self.nft, "--json", "list set inet resets ports"])
+        return set(json.loads(listed)["nftables"][-1]["set"].get("elem", []))
+
+
 def with_few_ports(stack, directory, binary, module, *flags, kind="slow-close", count=50, interval="2s"):
     """Many targets of one server, one of another, and 300 local ports. Linux would otherwise reuse a port on loopback at once."""
     prober = Sites(stack, directory, "ab").hosts["a"]
     settings = "cd /proc/sys/net/ipv4; echo 0 >tcp_tw_reuse; echo 40000 40299 >ip_local_port_range"
     subprocess.run([*prober.launcher, "sh", "-ec", settings], check=True)
+    table, resets = ConnectionTable(prober), Resets(prober)
     for port in 8000, 8001:
         with prober.visit():
             server = serve(stack, IPv6Server(("::1", port), handle))
@@ -144,7 +176,7 @@ def with_few_ports(stack, directory, binary, module, *flags, kind="slow-close", 
     (directory / "targets.json").write_text(json.dumps(groups))
     node = Cluster(stack, directory, binary, "--watch.file=targets.json", f"--watch.interval={interval}", *flags,
                    names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
-    return node, ConnectionTable(prober)
+    return node, table, resets
 
 
 def probes_after(count, node):
@@ -157,32 +189,32 @@ def probes_after(count, node):
 
 
 def test_a_prober_without_a_free_port_does_not_blame_its_ipv6_targets(cleanup, tmp_path, binary):
-    node, _ = with_few_ports(cleanup, tmp_path, binary, "tcp", "--watch.reset-connections=false")
+    node, *_ = with_few_ports(cleanup, tmp_path, binary, "tcp", "--watch.reset-connections=false")
     assert probes_after(400, node) == {"up", "none"}
 
 
 def test_http_servers_close_first_so_that_the_ports_last(cleanup, tmp_path, binary):
-    node, _ = with_few_ports(cleanup, tmp_path, binary, "http", "--watch.reset-connections=false")
+    node, *_ = with_few_ports(cleanup, tmp_path, binary, "http", "--watch.reset-connections=false")
     assert probes_after(400, node) == {"up"}
 
 
 @pytest.mark.parametrize("module, kind", [("tcp", "tcp"), ("http", "keeps-open")])
 def test_only_a_server_that_would_use_up_the_ports_is_reset(module, kind, cleanup, tmp_path, binary):
-    node, table = with_few_ports(cleanup, tmp_path, binary, module, kind=kind)
+    node, table, resets = with_few_ports(cleanup, tmp_path, binary, module, kind=kind)
     assert probes_after(400, node) == {"up"}
-    assert "CLOSE" not in table.states()[8001] and table.states()[8001]["TIME_WAIT"] >= 5
+    assert resets.ports() & {8000, 8001} == {8000} and table.states()[8001]["TIME_WAIT"] >= 5
     assert re.findall(r"the probes of (\S+) may now end with TCP resets", node.log()) == ["[::1]:8000"]
 
 
 def test_a_server_that_closes_first_is_not_reset(cleanup, tmp_path, binary):
-    node, table = with_few_ports(cleanup, tmp_path, binary, "http")
+    node, table, resets = with_few_ports(cleanup, tmp_path, binary, "http")
     assert probes_after(400, node) == {"up"}
-    assert "CLOSE" not in table.states()[8000] and table.states()[8000]["TIME_WAIT"] >= 100
     assert "TCP resets" not in node.log()
+    assert 8000 not in resets.ports() and table.states()[8000]["TIME_WAIT"] >= 100
 
 
 def test_the_ports_last_for_almost_as_many_targets(cleanup, tmp_path, binary):
-    node, _ = with_few_ports(cleanup, tmp_path, binary, "tcp", kind="tcp", count=260, interval="5s")
+    node, *_ = with_few_ports(cleanup, tmp_path, binary, "tcp", kind="tcp", count=260, interval="5s")
     assert probes_after(800, node) == {"up"}
 
 
