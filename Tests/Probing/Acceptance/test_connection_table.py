@@ -86,7 +86,8 @@ def test_only_a_scheduled_success_is_reset_and_only_if_the_server_expects_it(res
                    "--web.enable-probe", *[f"--watch.reset-connections={resets}".lower()] * (resets is not None),
                    names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
     node.wait_for(dict.fromkeys(RESETS, "up") | {"fails": "down"})
-    for _ in range(5):
+    # More than the five that must remain in the table, because Linux resets a rare one after its end (see `Resets`).
+    for _ in range(7):
         assert "\nprobe_success 1" in node.get(f"/probe?module=web&target={site.address}:{PORTS['one-off']}")
 
     def usual_states():
