@@ -14,9 +14,11 @@ FIXTURES: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures"
 
 
 @pytest.mark.parametrize(("commit", "names", "notices"), [
-    pytest.param("ec91297b", ["dead", "hasty", "patient", "spare0", "spare1", "spare2", "steady"], [], id="1.4.0"),
     pytest.param("c6657c6d", ["cache", "http://127.0.0.1:8015/health?token=frozen", "loading", "orders", "shop", "spare0", "spare1",
                               "spare2", "spare3"], ["frozen notice"], id="1.5.0"),
+    pytest.param("c6e35d3e", ["dead", "http://127.0.0.1:8020/health?token=xxxxx#8f5b",
+                              "http://127.0.0.1:8020/v3/0123456789abcdef0123456789abcdef", "planned", "returned", "serviced", "shop",
+                              "steady"], ["frozen notice"], id="2.0.0"),
 ])
 def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(
         tmp_path: Path, cleanup: ExitStack, binary: Path, commit: str, names: list[str], notices: list[str]) -> None:

@@ -149,6 +149,21 @@ import WireFormat
         #expect(databases.sorted() == ["mysql_ping", "postgres_ping", "redis_ping", "redis_ping"])
     }
 
+    /// Release 2.0.0 made it.
+    @Test func aReleasedBackupOpensWithAMaskedTokenAndAKeyInAPath() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-c6e35d3e.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(137))
+        let down: [String] = OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }
+        let site: String = "http://127.0.0.1:8020"
+        #expect(down.sorted() == ["dead", "\(site)/health?token=xxxxx#8f5b", "\(site)/v3/0123456789abcdef0123456789abcdef"])
+        #expect(view.targetSet.targets.first { $0.name == "dead" }?.labels.map(\.value) == ["db"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+        #expect(view.targetSet.targetsInMaintenance(at: try #require(view.clusterTime)).count == 1)
+        #expect(view.targetSet.schedule.plans.map(\.reason) == ["move"])
+        #expect(view.targetSet.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -102,6 +102,16 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.summary == "started, with version 1.5.0" })
     }
 
+    /// Release 2.0.0 wrote it.
+    @Test func `a released record opens with a masked token and a key in a path`() throws {
+        let events: [RecordedEvent] = try events(of: "c6e35d3e", at: 1_799_429_322_000)
+        let down: [String] = events.filter { $0.kind == .down }.flatMap(\.subjects)
+        let site: String = "http://127.0.0.1:8020"
+        #expect(down.sorted() == ["dead", "\(site)/health?token=xxxxx#8f5b", "\(site)/v3/0123456789abcdef0123456789abcdef", "returned"])
+        #expect(events.contains { $0.kind == .up && $0.subjects == ["returned"] })
+        #expect(events.contains { $0.summary == "started, with version 2.0.0" })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
