@@ -26,7 +26,7 @@ release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= c6657c6d
+FORMER ?= c6e35d3e
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
@@ -63,9 +63,9 @@ former-program: former-source
 endif
 
 ## upgrades and downgrades three nodes: FORMER=COMMIT
-test-upgrade: test-rolling-upgrade test-mixed-versions test-older-cluster
+test-upgrade: test-rolling-upgrade test-mixed-versions
 
-.PHONY: test-rolling-upgrade test-mixed-versions test-older-cluster older-programs
+.PHONY: test-rolling-upgrade test-mixed-versions
 
 # It limits the time without a view, so `check-release` runs it alone.
 test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
@@ -73,20 +73,7 @@ test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 
 test-mixed-versions: $(CHECK_READY) former-program former-source
 	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
-		Tests/App/Acceptance/check_{spanning_outage,former_defaults,former_rules,upgraded_lists}.py
-
-# Version 1.4.0, which is refused as a peer, and 1.5.0, through which the refusal advises to go.
-OLDER := e648b971
-BETWEEN := c6657c6d
-program-of = .build-former/$(shell git rev-parse --verify --quiet $(1)^0)/$(FASTEST_PROGRAM)
-
-older-programs:
-	@for commit in $(OLDER) $(BETWEEN); do \
-		$(MAKE) --no-print-directory former-program FORMER=$$commit FORMER_BINARY= FORMER_PACKAGE= RELEASE_CHECK= || exit; done
-
-test-older-cluster: $(CHECK_READY) older-programs
-	OLDER_BINARY="$(call program-of,$(OLDER))" FORMER_BINARY="$(call program-of,$(BETWEEN))" \
-		$(CHECK) Tests/App/Acceptance/check_older_cluster.py
+		Tests/App/Acceptance/check_{spanning_outage,former_rules,upgraded_lists}.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 

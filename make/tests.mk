@@ -77,8 +77,8 @@ test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
 # -rP prints what each server has logged and counted.
 ## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
 test-databases: export QUORUM_STRICT := 1
-test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES) former-program
-	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) -rP --numprocesses=2 --dist=loadfile \
+test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES)
+	$(CHECK) -rP --numprocesses=2 --dist=loadfile \
 		Tests/Probing/Acceptance/check_database_{logs,outages,lockouts}.py
 
 ## compares JSON conditions with blackbox_exporter's

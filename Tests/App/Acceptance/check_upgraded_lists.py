@@ -1,114 +1,87 @@
-"""Target lists of the program in FORMER_BINARY that this version reads differently. For `make test-upgrade`."""
+"""A cluster of FORMER_BINARY still holds a list that 1.5.0 has stored, with a token in a name. For `make test-upgrade`."""
 
+import base64
+import gzip
 import json
 import os
 import subprocess
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from programs import HOST, Cluster, eventually
+from programs import ROOT, Cluster, eventually
 from token_sites import TokenSite, published
 
-
-def start_former(cleanup, tmp_path, groups):
-    """Each node has its own copy of the list."""
-    cluster = Cluster(cleanup, tmp_path, os.path.abspath(os.environ["FORMER_BINARY"]), "--watch.interval=500ms")
-    for name in "abc":
-        write(cluster, groups, name)
-        restart(cluster, name)
-    return cluster
+STORE = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-c6657c6d.gz.txt"
+URL = "http://127.0.0.1:8015/health?token=frozen"
 
 
-def write(cluster, groups, names):
-    for name in names:
-        (cluster.directory / f"{name}.json").write_text(json.dumps(groups))
+def start_former(cleanup, tmp_path, network):
+    """In a network namespace, because the store names its targets' ports."""
+    former = os.path.abspath(os.environ["FORMER_BINARY"])
+    (tmp_path / "a").mkdir(mode=0o700)
+    (tmp_path / "a/quorum.sqlite").write_bytes(gzip.decompress(base64.b64decode(STORE.read_text())))
+    # The store is that of one voter among three, which could not lead alone.
+    subprocess.run([former, "recover", "--storage.path=a", "--yes"], cwd=tmp_path, check=True, timeout=150)
+    return Cluster(cleanup, tmp_path, former, "--watch.interval=500ms", names="a", launcher=lambda name: network.launcher)
 
 
-def restart(cluster, name):
-    cluster.kill(name)
-    cluster.start(name, f"--watch.file={name}.json")
-
-
-def findings(cluster, name="a"):
-    return {one["kind"]: json.dumps(one) for one in json.loads(cluster.get("/api/v1/status", name)).get("findings", [])}
-
-
-def wait_for_findings(cluster, kinds):
+def wait_for_finding(cluster, is_expected):
     def check():
-        assert [set(findings(cluster, name)) for name in "abc"] == [kinds] * 3
+        found = [one for one in json.loads(cluster.get("/api/v1/status")).get("findings", []) if one["kind"] == "secret_published"]
+        assert ["token=xxxxx" in json.dumps(one) for one in found] == [True] * is_expected
     eventually(check)
 
 
 def wait_for_agreement(cluster):
-    """Waits until the cluster has accepted each node's file."""
+    """Waits until the cluster has accepted the node's file."""
     def check():
-        for name in "abc":
-            assert cluster.metrics(name).get("quorum_target_list_differs") == 0
+        assert cluster.metrics().get("quorum_target_list_differs") == 0
     eventually(check)
 
 
-def outages(cluster, target):
-    return json.loads(cluster.succeed("watch", "show", target, "--json"))["history"]["outages"]
+def outage_starts(cluster, target):
+    return [outage["start"] for outage in json.loads(cluster.succeed("watch", "show", target, "--json"))["history"]["outages"]]
 
 
 @pytest.mark.parametrize("change", ["edit", "apply", "member"])
-def test_a_name_with_a_token_stays_until_the_list_changes(cleanup, tmp_path, binary, change):
-    site = TokenSite(cleanup)
-    url, more = site.url("hush"), {"targets": [f"{HOST}:{site.port}"], "labels": {"member": "more"}}
-    group = {"targets": [url], "labels": {"module": "http_2xx"}}
-    cluster = start_former(cleanup, tmp_path, [group])
-    cluster.wait_for({url: "down"})
-    site.valid |= {"hush", "fresh"}
-    cluster.wait_for({url: "up"})
-    wait_for_agreement(cluster)
-    history = outages(cluster, url)
+def test_a_name_with_a_token_stays_until_the_list_changes(cleanup, tmp_path, network, binary, change):
+    TokenSite(cleanup, "frozen", "fresh", address=("127.0.0.1", 8015))
+    cluster, file = start_former(cleanup, tmp_path, network), tmp_path / "list.json"
+
+    def is_resolved():
+        assert cluster.targets()[URL]["state"] == "up"
+        assert not any(series.startswith("quorum_alert_due") and URL in series for series in cluster.metrics())
+    eventually(is_resolved)
+    history = outage_starts(cluster, URL)
     tomorrow = (datetime.now(UTC) + timedelta(days=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
-    cluster.succeed("maintenance", "on", url, f"--at={tomorrow}", "--for=1h", "--reason=work")
+    cluster.succeed("maintenance", "on", URL, f"--at={tomorrow}", "--for=1h", "--reason=work")
+    cluster.succeed("watch", "export", f"--output={file}")
+    groups, others = json.loads(file.read_text()), set(cluster.targets()) - {URL}
+    [group] = [one for one in groups if one["targets"] == [URL]]
 
     cluster.command[0] = binary
-    for name in "abc":
-        restart(cluster, name)
-        cluster.wait_for({url: "up"}, name=name)
-        wait_for_agreement(cluster)
-    wait_for_findings(cluster, {"secret_published"})
-    assert "token=xxxxx" in findings(cluster)["secret_published"] and list(cluster.targets()) == [url]
+    cluster.kill("a")
+    cluster.start("a", f"--watch.file={file}")
+    wait_for_agreement(cluster)
+    wait_for_finding(cluster, True)
+    assert set(cluster.targets()) == others | {URL}
 
     if change == "apply":
-        cluster.succeed("watch", "apply", "b.json")
+        cluster.succeed("watch", "apply", file)
     else:
-        group["labels"] |= {"member": "shop"} if change == "member" else {"team": "web"}
-        write(cluster, [group], "b")
-    wait_for_findings(cluster, set())
-    write(cluster, [group], "ac")
+        group["labels"] = group.get("labels", {}) | ({"member": "health"} if change == "member" else {"team": "web"})
+        file.write_text(json.dumps(groups))
+    wait_for_finding(cluster, False)
     wait_for_agreement(cluster)
-    [name] = cluster.targets()
-    assert [outlet for outlet, text in published(cluster).items() if "hush" in text] == []
+    [name] = set(cluster.targets()) - others
+    assert [outlet for outlet, text in published(cluster).items() if "token=frozen" in text] == []
 
     if change == "member":
-        group["targets"] = [site.url("fresh")]
-    write(cluster, [group, more], "b")
-    cluster.wait_for({name: "up", "more": "up"})
-    assert len(history) == 1 and outages(cluster, name) == history
+        group["targets"] = [URL.replace("frozen", "fresh")]
+    file.write_text(json.dumps([*groups, {"targets": [cluster.web["a"]], "labels": {"member": "more"}}]))
+
+    def has_the_edit():
+        assert set(cluster.targets()) == others | {name, "more"}
+    eventually(has_the_edit)
+    assert len(history) == 1 and outage_starts(cluster, name) == history
     assert json.loads(cluster.succeed("watch", "show", name, "--json"))["planned"]["reason"] == "work"
-
-
-@pytest.mark.parametrize("labels", [{"module": "postgres"}, {"quorum_jsn": "body.ok"}, {"quorum_body": "ok"}])
-def test_a_refused_file_keeps_the_list_and_its_correction_applies(cleanup, tmp_path, binary, labels):
-    address = f"{HOST}:{TokenSite(cleanup).port}"
-    cluster = start_former(cleanup, tmp_path, [{"targets": [address], "labels": labels}])
-    cluster.wait_for({address: "up"})
-    wait_for_agreement(cluster)
-    checked = subprocess.run([binary, "check-config", "--watch.file=a.json"], cwd=tmp_path, capture_output=True, text=True)
-    assert checked.returncode == 2 and next(iter(labels)) in checked.stderr
-
-    cluster.command[0] = binary
-    for name in "abc":
-        restart(cluster, name)
-        cluster.wait_for({address: "up"}, name=name)
-
-    def is_refused():
-        assert next(iter(labels)) in cluster.succeed("status") and "list_refused" in findings(cluster)
-    eventually(is_refused)
-    write(cluster, [{"targets": [address], "labels": {"member": "db"}}], "abc")
-    cluster.wait_for({"db": "up"})
-    wait_for_findings(cluster, set())

@@ -43,6 +43,7 @@ def machines(stack, lan, clone):
     hosts["a"].load_image("former")
     for heading in ["Three machines", "Targets"]:
         hosts["a"].follow(heading, "clone", source / "docs/docker.md")
+    hosts["a"].sh(f"echo '{EDIT}' >>{TARGETS}")
     hosts["a"].load_image()
     return hosts
 
@@ -61,15 +62,6 @@ def pages(lan, since):
 def has_all_peers(host):
     peers = json.loads(host.sh(f"cd {host.name}/etc/quorum-exporter; {API}/status"))["cluster"]["peers"]
     assert len({peer["address"] for peer in peers}) == 3
-
-
-def test_the_upgrade_stops_while_the_set_up_has_a_list_that_would_replace_the_machines(hosts):
-    """The former version's page has edited the list in the set-up."""
-    started = [host.start_times() for host in hosts.values()]
-    hosts["a"].sh(f"echo '{EDIT}' >>{TARGETS}")
-    assert f"setup/{TARGETS} would replace the target list" in hosts["a"].refuse("cd clone; " + blocks(UPGRADE)[0][1])
-    assert [host.start_times() for host in hosts.values()] == started
-    hosts["a"].sh(f"mv clone/setup/{TARGETS} former-targets.yml")
 
 
 def test_a_typo_stops_the_upgrade_before_any_service_restarts(hosts):

@@ -94,9 +94,8 @@ SUITES: dict[str, Suite] = {
     "test-repairs": Suite(0.5, python("check_addresses check_advice check_restores check_supervised")),
     "test-large": Suite(1, python("check_large_site")),
     "test-mixed-versions": Suite(
-        0.3, (*python("check_membership check_spanning_outage check_former_defaults check_former_rules check_upgraded_lists"),
-              *python("test_default_warnings test_sites"))),
-    "test-older-cluster": Suite(0.2, python("check_older_cluster check_spanning_outage")),
+        0.3, ("Tests/Consensus/LogStorageTests/Fixtures/store-c6657c6d.gz.txt",
+              *python("check_membership check_spanning_outage check_former_rules check_upgraded_lists test_sites"))),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),

@@ -1,7 +1,6 @@
-"""Real databases that hang, start, stop or are full, followed to a receiver, and beside the program in FORMER_BINARY."""
+"""Real databases that hang, start, stop or are full, followed to a receiver."""
 
 import json
-import os
 import signal
 import socket
 import socketserver
@@ -288,25 +287,3 @@ def test_the_probe_route_causes_no_error(site, cleanup, tmp_path, binary):
     for _ in range(120):
         assert "\nprobe_success 1\n" in eventually(lambda: fetch(f"http://{node.web['a']}/probe?module=mysql_ping&target={server.address}"))
     assert not any(server.counters().values()) and not server.new_lines()
-
-
-def test_a_finding_is_posted_only_once_the_last_member_knows_its_kind(site, cleanup, tmp_path, binary):
-    """The former release stands for 1.5.0, which could not take the alert over."""
-    server, alertmanager, former = MariaDB(site).wait(), Alertmanager(cleanup, tmp_path / "alertmanager", None), {"c"}
-    swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
-    cluster = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}), "--alert.warnings", "--alert.for=1s",
-                      f"--alert.alertmanager={alertmanager.url}", launcher=lambda name: swap if name in former else [])
-    for leader in "ca":
-        cluster.succeed("transfer-leadership", f"--to={leader}")
-        cluster.wait_for({"db": "up"}, name="c")
-
-    def is_left_to_the_rules():
-        assert [series for series in cluster.metrics() if series.startswith("quorum_alert_due") and "mysql_account_missing" in series]
-    eventually(is_left_to_the_rules)
-    time.sleep(15)
-    wait_for_findings(alertmanager)
-    cluster.succeed("status", name="c")
-    former.clear()
-    cluster.kill("c")
-    cluster.start("c")
-    wait_for_findings(alertmanager, "mysql_account_missing")

@@ -11,7 +11,7 @@ ROUTES = ["/metrics", *(f"/api/v1/{route}" for route in ["status", "targets", "e
 class TokenSite:
     """Responds with 200 only to the tokens in `valid`."""
 
-    def __init__(self, stack, *valid):
+    def __init__(self, stack, *valid, address=(HOST, 0)):
         self.valid = tokens = set(valid)
 
         class Handler(BaseHTTPRequestHandler):
@@ -21,7 +21,7 @@ class TokenSite:
 
             def log_message(self, *_):
                 pass
-        self.port = serve(stack, ThreadingHTTPServer((HOST, 0), Handler)).server_port
+        self.port = serve(stack, ThreadingHTTPServer(address, Handler)).server_port
 
     def url(self, token):
         return f"http://{HOST}:{self.port}/health?token={token}"

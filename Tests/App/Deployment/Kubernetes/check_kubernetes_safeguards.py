@@ -1,12 +1,11 @@
 """The scripts `recover` and `update` lose no data when their user or kubectl goes wrong. For `make test-kubernetes`."""
 
 import json
-import os
 import re
 import subprocess
 from pathlib import Path
 
-from installation import BACKUP, FIRST, KUBECTL, SURVIVOR, TAG, blocks, containers, give_up, install, pod, put_into_maintenance
+from installation import BACKUP, FIRST, KUBECTL, SURVIVOR, blocks, containers, give_up, install, pod, put_into_maintenance
 from programs import eventually
 
 pytest_plugins = ["kubernetes_fixtures"]
@@ -312,8 +311,7 @@ def test_stores_that_are_read_only_of_another_owner_or_of_a_later_version_go_onl
     site.wait_until_whole(KEPT)
 
 
-def test_damaged_stores_go_without_a_copy_and_empty_ones_only_if_their_volumes_are_not_local(site, kubernetes):
-    kubernetes.push("former", os.environ["FORMER_BINARY"])
+def test_damaged_stores_go_without_a_copy_and_empty_ones_only_if_their_volumes_are_not_local(site):
     install_with_data(site)
     site.follow("Backup")
     site.run(STOP)
@@ -324,10 +322,7 @@ def test_damaged_stores_go_without_a_copy_and_empty_ones_only_if_their_volumes_a
         for _ in $(seq 120); do [ -S socket ] || sleep 1; done
         kill $!; wait
         head --bytes 65536 /dev/urandom >{stores[0]}; rm {stores[1]}; cat new/quorum.sqlite >{stores[2]}""")
-    # The former program does not report a store's state.
-    for tag, doubted in [("former", [0, 1, 2]), (TAG, [1, 2])]:
-        site.run(f"{KUBECTL} set image statefulset/quorum-exporter quorum-exporter=registry.example/quorum-exporter:{tag}")
-        recover = give_up(site.run(BACKUP, status=1, answer="y\n"), *doubted)
+    recover = give_up(site.run(BACKUP, status=1, answer="y\n"), 1, 2)
     with site.wrapped_kubectl('[[ $* != *" persistentvolume/"* ]] || set -- --as nobody "$@"'):
         assert give_up(site.run(BACKUP, status=1, answer="y\n"), 1, 2) == recover
     # As for a storage plugin's volume, which has no path.
