@@ -31,8 +31,11 @@ public enum FeatureLevel {
     /// level.
     public static let keptPlans: UInt32 = 12
 
+    /// The level of version 2.1.0. From this level on, voters tell the leader their clocks. No log entry requires this level.
+    public static let majorityTime: UInt32 = 13
+
     /// The level of this program.
-    public static let own: UInt32 = keptPlans
+    public static let own: UInt32 = majorityTime
 }
 
 extension TargetSetCommand {
