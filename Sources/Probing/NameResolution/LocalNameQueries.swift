@@ -89,12 +89,16 @@ final class LocalNameQueries: NameQueries {
         }
     }
 
-    /// Finds out why the query for the host timed out. If systemd-resolved and its upstream server respond about another name while the
-    /// host still times out, the host is off, and the reply is `noName`.
+    /// Finds out why the query for the host timed out. If systemd-resolved responds about another name while the host still times out,
+    /// the host is off, and the reply is `noName`.
     private func explainSilence(_ completion: @escaping (Reply) -> Void) {
         let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
+        let goesUpstream: Bool = configuration.hasSearchDomain(around: host)
         servers.askControl(below: domain ?? "test", .v4) { [self] control in
-            guard control.error == nil else { return completion(.silence) }
+            // An error is a response too, because mDNS also works in a LAN that has no name server, or one without an uplink. But if a
+            // search domain sends the host to the upstream server as well, only that server may know the host, so it has to work.
+            let isResponsive: Bool = goesUpstream ? control.error == nil : !control.isSilence
+            guard isResponsive else { return completion(.silence) }
             // Query the host again, because systemd-resolved or its upstream server may have recovered only just now.
             servers.query(host, .v4, known: .nothing) { completion($0.isSilence ? .noName : $0) }
         }

@@ -136,7 +136,8 @@ final class LookupQueue {
         let docker: DockerQueries? =
             configuration.asksDocker
             ? DockerQueries(for: host, servers: servers, upstream: upstream, containers: containers, resolver: resolver) : nil
-        let unicast: any NameQueries = docker ?? servers
+        let plain: any NameQueries = docker ?? servers
+        let unicast: any NameQueries = ResolvedQueries(for: host, configuration: configuration, servers: plain, upstream: upstream) ?? plain
         let queries: any NameQueries = LocalNameQueries(for: host, files: files, servers: unicast, resolver: resolver) ?? unicast
         NameLookup(
             of: host, cached: cached(host), shortcut: shortcut, configuration: configuration, queries: queries,

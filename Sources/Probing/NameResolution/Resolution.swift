@@ -38,6 +38,7 @@ enum Reply: Equatable {
     case failed(String)
 
     static let serverFailure: Reply = .failed("the DNS resolver responded with SERVFAIL")
+    static let refusal: Reply = .failed("the DNS resolver responded with REFUSED")
     static let silence: Reply = .failed(NameServers.noResponse)
     /// Counts as `silence`, and differs only in its words.
     static let silenceOverTCP: Reply = .failed("the DNS resolver truncates a response, and does not respond over TCP")

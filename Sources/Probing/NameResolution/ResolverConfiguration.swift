@@ -43,6 +43,12 @@ struct ResolverConfiguration: Equatable {
         return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     }
 
+    /// Whether the name is a search domain, or lies below one other than the root.
+    func hasSearchDomain(around name: String) -> Bool {
+        let labels: [Substring] = name.lowercased().split(separator: ".")
+        return domains.map { $0.split(separator: ".") }.contains { !$0.isEmpty && labels.suffix($0.count).elementsEqual($0) }
+    }
+
     /// Writes an IPv6 address as `[address]:53`, so that its last group cannot be taken for a port. Other text is returned unchanged.
     private static func bracketed(_ server: String) -> String {
         let address = server.prefix { $0 != "%" }

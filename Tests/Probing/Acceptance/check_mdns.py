@@ -13,9 +13,10 @@ from pathlib import Path
 
 import pytest
 from alertmanagers import Alertmanager, Target, Webhook
+from healthy_sites import Site
 from network import Host, Network, ip
 from programs import ROOT, Cluster, eventually, start
-from scripted_dns import NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
+from scripted_dns import NXDOMAIN, REFUSED, SERVFAIL, A, Query, record, start_name_server
 
 AVAHI: Path = ROOT / ".build-avahi"
 RESOLVED: Path = ROOT / ".build-resolved"
@@ -81,7 +82,7 @@ class Machine:
         }.items():
             (self.directory / file).parent.mkdir(parents=True, exist_ok=True)
             (self.directory / file).write_text(text)
-        (self.lan.directory / "resolv.conf").write_text(f"nameserver 127.0.0.53\nsearch {domains}\n")
+        (self.lan.directory / "resolv.conf").write_text(f"nameserver 127.0.0.53\nsearch {domains or '.'}\n")
         self.resolved = start(self.lan.stack, self.directory, "resolved", *self.launcher, "SYSTEMD_LOG_TARGET=console",
                               RESOLVED / "lib/systemd/systemd-resolved")
         eventually((self.directory / "run/systemd/resolve/stub-resolv.conf").stat, 30, pause=0.1)
@@ -119,10 +120,10 @@ class LAN:
         Alertmanager(self.stack, self.directory / f"alertmanager-{port}", webhook, address=f"{ROUTER}:{port}")
         return webhook
 
-    def start_cluster(self, binary: Path, names: str, targets: dict[str, str], *flags: str) -> Cluster:
+    def start_cluster(self, binary: Path, names: str, targets: dict[str, str], *flags: str, module: str = "tcp") -> Cluster:
         groups = [{"targets": [address], "labels": {"member": name}} for name, address in targets.items()]
         (self.directory / "targets.json").write_text(json.dumps(groups))
-        cluster = Cluster(self.stack, self.directory, binary, "--watch.file=tcp=targets.json", "--alert.for=2s", *flags, names="",
+        cluster = Cluster(self.stack, self.directory, binary, f"--watch.file={module}=targets.json", "--alert.for=2s", *flags, names="",
                           launcher=lambda name: self.machines[name].launcher)
         cluster.web = {name: f"{self.machines[name].address}:10310" for name in names}
         cluster.peers = {name: f"{name}.local:10311" if len(names) > 1 else "127.0.0.1:10311" for name in names}
@@ -293,6 +294,50 @@ def test_a_fault_of_resolved_gives_no_result(fault: str, binary: Path, cleanup: 
         (dnsmasq if "upstream" in fault else machine.resolved).send_signal(signal.SIGKILL if "dead" in fault else signal.SIGSTOP)
     for name in ["pager.local"] if fault == "no multicast" else ["dns.local", "app"]:
         assert machine.look_up(binary, "probe", f"{name}:80", "--timeout=60s") == "no result", name
+
+
+@pytest.mark.parametrize("fault", ["dead resolved", "dead upstream", "hung upstream"])
+def test_a_name_that_resolved_refuses_has_no_result_during_a_fault(fault: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    dnsmasq = lan.start_dnsmasq()
+    lan.add("a")
+    machine = lan.machines["a"]
+    machine.use_resolved("", multicast="no")
+    command = [binary, "probe", "webapp:80", "--timeout=60s"]
+    assert machine.look_up(*command) == "down"
+    (dnsmasq if "upstream" in fault else machine.resolved).send_signal(signal.SIGKILL if "dead" in fault else signal.SIGSTOP)
+    assert machine.look_up(*command) == "no result"
+
+
+def test_sites_that_redirect_to_their_containers_page_with_resolved(binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    lan.start_dnsmasq()
+    lan.add("a")
+    lan.machines["a"].use_resolved("", multicast="no")
+    containers = {f"site{number}": f"webapp{number}" for number in range(49)} | {"pod": "web.shop.svc.cluster.local"}
+    pages = {f"/{name}": (302, f"http://{container}:8080/") for name, container in containers.items()}
+    site = Site(cleanup, pages | {"/well": (200, "")}, host=ROUTER)
+    # With so many healthy targets, the others page one by one.
+    healthy = {f"well{number}": f"{site.url}/well" for number in range(50)}
+    webhook = lan.start_alertmanager(9093)
+    cluster = lan.start_cluster(binary, "a", {name: f"{site.url}/{name}" for name in containers} | healthy,
+                                f"--alert.alertmanager=http://{ROUTER}:9093", module="http_2xx")
+    targets = cluster.wait_for(dict.fromkeys(containers, "down") | dict.fromkeys(healthy, "up"))
+    assert {targets[name]["reason"] for name in containers} == {"name not found"}
+    for name in containers:
+        webhook.wait_for("firing", "QuorumServerDown", name)
+
+
+@pytest.mark.parametrize("code", [SERVFAIL, REFUSED, None], ids=["SERVFAIL", "REFUSED", "no server"])
+def test_a_host_that_is_off_is_down_in_a_lan_without_dns(code: int | None, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    if code is not None:
+        start_name_server(cleanup, lambda query: [query.response(code=code)], ROUTER)
+    lan.add("a")
+    lan.machines["a"].use_resolved("")
+    Target(cleanup, f"{ROUTER}:80")
+    cluster = lan.start_cluster(binary, "a", {"off": "off.local:80", "web": "pager.local:80"})
+    assert cluster.wait_for({"off": "down", "web": "up"})["off"]["reason"] == "name not found"
 
 
 def wait_for_fifty_names(suffix: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:

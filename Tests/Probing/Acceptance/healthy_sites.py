@@ -27,10 +27,10 @@ class Site(http.server.ThreadingHTTPServer):
         def log_message(self, *words):
             pass
 
-    def __init__(self, stack, pages, certificate_in=None):
-        super().__init__((HOST, 0), self.Handler)
+    def __init__(self, stack, pages, certificate_in=None, host=HOST):
+        super().__init__((host, 0), self.Handler)
         self.pages, self.imported, self.requests = pages, [], []
-        self.address = f"{HOST}:{self.server_port}"
+        self.address = f"{host}:{self.server_port}"
         self.url = f"{'https' if certificate_in else 'http'}://{self.address}"
         if certificate_in:
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=a",

@@ -8,7 +8,7 @@ from contextlib import ExitStack, suppress
 from programs import serve
 
 A, CNAME, AAAA = 1, 5, 28
-SERVFAIL, NXDOMAIN = 2, 3
+SERVFAIL, NXDOMAIN, REFUSED = 2, 3, 5
 QUESTION_NAME = b"\xc0\x0c"
 
 

@@ -2,7 +2,7 @@
 
 /// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0 by default.
 ///
-/// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure. As `Prober`
+/// The search domains are `a.test` and `lan` by default. A target is probed every 5 s, and 2.5 s after its first failure. As `Prober`
 /// does, it demands a search after failing for 25 s, and again before a longer hold ends. The next probe demands a lookup too.
 final class SimulatedNames: NameQueries {
     /// The addresses by name. Those of `working` respond.
@@ -28,7 +28,8 @@ final class SimulatedNames: NameQueries {
     private var pending: [() -> Void] = []
     private var timers: [Int64: [() -> Void]] = [:]
     private var targets: [Target] = []
-    private let configuration = ResolverConfiguration(Array("search a.test lan".utf8))
+    private let configuration: ResolverConfiguration
+    private lazy var upstream = UpstreamCheck(self)
 
     private struct Target {
         let host: String
@@ -45,7 +46,8 @@ final class SimulatedNames: NameQueries {
     private static let millisecond: Int64 = 1_000_000
     private static let step: Int64 = 50 * millisecond
 
-    init(_ hosts: [String]) {
+    init(_ hosts: [String], resolver: String = "search a.test lan") {
+        configuration = ResolverConfiguration(Array(resolver.utf8))
         targets = hosts.enumerated().map { Target(host: $1, regular: Int64(($0 + 1) * 100 / hosts.count) * Self.step) }
     }
 
@@ -126,8 +128,9 @@ final class SimulatedNames: NameQueries {
             if let name { cache.names[host]?.wasFound(as: name, at: now) }
             record(replies)
         }
+        let queries: any NameQueries = ResolvedQueries(for: host, configuration: configuration, servers: self, upstream: upstream) ?? self
         NameLookup(
-            of: host, cached: cache.names[host] ?? CachedName(), shortcut: shortcut, configuration: configuration, queries: self,
+            of: host, cached: cache.names[host] ?? CachedName(), shortcut: shortcut, configuration: configuration, queries: queries,
             ended: ended, late: record, failed: { self.cache.names[host]?.queriedName = $0 }
         ).start()
         while !pending.isEmpty { pending.removeFirst()() }
