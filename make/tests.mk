@@ -69,7 +69,7 @@ test-large: $(CHECK_READY)
 
 # Twenty minutes, because an address is visited once a minute.
 ## fails names, their single addresses and mDNS, and reads what servers log about probes (root)
-test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
+test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(UNBOUND) $(LOGGING_SERVERS)
 	$(CHECK) --numprocesses=6 --dist=loadfile Tests/Probing/Acceptance/check_{mdns,fallbacks,names,broken_zones,server_logs,replaced_server}.py
 
 .PHONY: test-databases

@@ -71,6 +71,11 @@ $(RESOLVED):
 	Tests/Support/unpack-debian-packages.sh .build-resolved bookworm systemd-resolved libnss-resolve libsystemd-shared libapparmor1 \
 		libip4tc2 libkmod2 libgcrypt20 libgpg-error0 libseccomp2
 
+UNBOUND := .build-unbound/usr/sbin/unbound
+
+$(UNBOUND):
+	Tests/Support/unpack-debian-packages.sh .build-unbound bookworm unbound libevent-2.1-7 libprotobuf-c1 libpython3.11 libsystemd0
+
 # Installing them would start them.
 LOGGING_SERVERS := .build-logging-servers/usr/lib/postgresql/15/bin/psql
 

@@ -51,6 +51,9 @@ struct CachedName {
         var expiresAt = CachedName.never
         /// When the TTL of `addresses` ends. Unlike `expiresAt`, no failure changes it.
         var validUntil: Int64 = CachedName.never
+        /// When a response last came that did not just repeat the addresses in the resolver's cache, with the rest of their TTL.
+        /// And when that response's TTL ends.
+        var renewal: (time: Int64, validUntil: Int64)?
         /// When the last address disappeared, unless one has returned.
         var vanishedAt: Int64 = CachedName.never
         /// Whether any query has got a response without an error.
@@ -68,6 +71,8 @@ struct CachedName {
     private static let never: Int64 = -1
     private static let maximumAddresses = 16
     private static let longestTTLSeconds: UInt32 = 3_600
+    /// By how much the end of a cached record's TTL can move between two responses, because TTLs are whole seconds.
+    private static let ttlJitter: Int64 = 2 * MonotonicClock.second
     /// A vanished name that returns for less than this can be missed. With a hold above a minute, its two outages can then page as one.
     private static let longestBackoffSeconds: Int64 = 30
     /// Failed probes cannot expire addresses sooner than `shortestLife` after a lookup, or force a search of all domains sooner than
@@ -255,7 +260,10 @@ struct CachedName {
             if !hadAddresses { hasNewRecord = true }
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
             records.validUntil = now + seconds * MonotonicClock.second
+            let isRepeat: Bool = records.renewal.map { abs(records.validUntil - $0.validUntil) <= CachedName.ttlJitter } ?? false
+            if !isRepeat { records.renewal = (now, records.validUntil) }
         } else {
+            if reply.error == nil { records.renewal = (now, now) }
             // Drop the addresses of a deleted record, because they may belong to another machine now.
             if reply.error == nil, hadAddresses {
                 records.addresses = []
@@ -280,7 +288,8 @@ struct CachedName {
         let reply: Reply = .failed(error)
         // A host that is off does not respond by mDNS, and no name server is at fault for that.
         if reply.isSilence, LocalNameQueries.hasMulticastForm(queriedName) { return nil }
-        return FailingNames.Report(name: queriedName, reply: reply, validUntil: records.addresses.isEmpty ? nil : records.validUntil)
+        let validUntil: Int64? = records.addresses.isEmpty ? nil : records.validUntil
+        return FailingNames.Report(name: queriedName, reply: reply, validUntil: validUntil, renewedAt: records.renewal?.time)
     }
 
     mutating func markBroken(_ family: AddressChoice.Family) { self[family].isBroken = true }

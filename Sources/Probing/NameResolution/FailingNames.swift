@@ -8,10 +8,12 @@ import EventLoops
 /// - Its queries have got SERVFAIL or timed out for two minutes beyond its TTL.
 /// - Two `ResolverCheck`s in that time have proved that the resolver works, and none has shown that it fails.
 /// - A further lookup of the name has failed after these checks.
+/// - No recent `ResolverOutage` explains the failure.
 ///
 /// Each address family is judged alone, because the other one may work, or have no records.
 struct FailingNames {
     private var failures: [Key: Failure] = [:]
+    private var outage: ResolverOutage = ResolverOutage()
 
     struct Key: Hashable {
         let host: String
@@ -25,6 +27,8 @@ struct FailingNames {
         let reply: Reply
         /// When the TTL of the last good addresses ends. Nil if there are none.
         let validUntil: Int64?
+        /// When a response last came from the name's zone, and not from the resolver's cache. Nil if none has.
+        let renewedAt: Int64?
     }
 
     private struct Failure {
@@ -73,7 +77,8 @@ struct FailingNames {
         if !mayBeZone, failure.suspectSince < now { failure.suspectSince = min(failure.suspectSince + failure.pause, now) }
         failure.latest = report
         failure.failedAt = now
-        let isBroken: Bool = mayBeZone && failure.isProved(at: now)
+        let isExcused: Bool = outage.mayExplainFailure(ofNameRenewedAt: report.renewedAt, at: now)
+        let isBroken: Bool = mayBeZone && failure.isProved(at: now) && !isExcused
         failures[key] = isBroken ? nil : failure
         return isBroken
     }
@@ -93,8 +98,9 @@ struct FailingNames {
     }
 
     /// Applies a completed check to the names that had failed before it began.
-    /// - Returns: the hosts that are broken if their next lookup fails too.
+    /// - Returns: the hosts that are broken if their next lookup fails too, unless a `ResolverOutage` still excuses them.
     mutating func apply(_ check: ResolverCheck, at now: Int64) -> [String] {
+        outage.note(check, at: now)
         var proved: [String] = []
         for (key, var failure) in failures where failure.needsCheck(at: check.askedAt) {
             switch check.outcome(for: failure.latest.name) {

@@ -59,11 +59,14 @@ struct ResolverCheck {
         }
     }
 
+    /// Whether the control query below `com` has got a response without an error.
+    var hasUplink: Bool { controlReplies[ResolverCheck.publicDomain]?.error == nil }
+
     /// What the replies say about the failures of a name.
     func outcome(for name: String) -> Outcome {
         let domain: String = ResolverCheck.topLevelDomain(of: name)
         guard let witness = witnessReplies[domain] else { return .inconclusive }
-        if [domain, ResolverCheck.publicDomain].contains(where: { controlReplies[$0]?.error != nil }) { return .resolverFails }
+        if !hasUplink || controlReplies[domain]?.error != nil { return .resolverFails }
         return witness.mayBeZoneFailure ? .resolverWorks : .inconclusive
     }
 }

@@ -1,5 +1,7 @@
 """Real nodes behind a router's dnsmasq, which forwards to a provider's dnsmasq, which asks the zone's server. Each part breaks in turn.
 
+In some cases the router is Unbound, which asks the servers of the zones itself.
+
 It needs root. BrokenZoneTests has the rules in virtual time.
 """
 
@@ -7,6 +9,7 @@ import json
 import os
 import socket
 import socketserver
+import struct
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -18,12 +21,14 @@ from pathlib import Path
 import pytest
 from alertmanagers import Alertmanager, Webhook
 from network import Network
-from programs import Cluster, eventually, serve, start
-from scripted_dns import AAAA, SERVFAIL, A, Query, record, start_name_server
+from programs import ROOT, Cluster, eventually, serve, start
+from scripted_dns import AAAA, NXDOMAIN, REFUSED, SERVFAIL, A, Query, record, start_name_server
 
 SITE, ROUTER, PROVIDER, ZONE, NOBODY, DOCKER = "127.0.0.2", "127.0.0.1", "127.0.0.3", "127.0.0.4", "127.0.0.9", "127.0.0.11"
-REFUSED = 5
 TTL_SECONDS = 5
+UNBOUND: Path = ROOT / ".build-unbound"
+# The servers of the root and of all top-level domains. There are 13, as for `com`, so Unbound does not give up on all of them in an outage.
+REGISTRIES: list[str] = [f"127.0.1.{number}" for number in range(1, 14)]
 
 
 def healthy(query: Query) -> list[bytes]:
@@ -37,6 +42,16 @@ def failing(code: int | None, kinds: tuple[int, ...] = (A, AAAA)) -> Callable[["
             return healthy(query)
         return [] if code is None else [query.response(code=code)]
     return lambda scene: setattr(scene, "zone", respond)
+
+
+def authoritative(responses: list[bytes]) -> list[bytes]:
+    return [response[:2] + bytes([response[2] | 0x04]) + response[3:] for response in responses]
+
+
+def cut_the_uplink(scene: "Scene") -> None:
+    rule = f"add rule ip uplink input ip daddr {{ {', '.join([ZONE, *REGISTRIES])} }} drop"
+    subprocess.run(["nft", f"add table ip uplink; add chain ip uplink input {{ type filter hook input priority 0; }}; {rule}"], check=True)
+    scene.faults.callback(subprocess.run, ["nft", "delete table ip uplink"], check=True)
 
 
 def limit_the_rate(scene: "Scene") -> None:
@@ -54,6 +69,8 @@ class Case:
     suffix: str = ".shop.example"
     resolver: str = f"nameserver {ROUTER}\n"
     router_flags: tuple[str, ...] = ()
+    # If this is set, the router is Unbound with these settings.
+    unbound: tuple[str, ...] | None = None
     # The most queries of a node in the first minute, and in each later one. docs/addresses.md promises these for fifty names.
     limits: tuple[int, int] = (1000, 850)
 
@@ -65,10 +82,13 @@ class Scene:
         self.stack, self.directory, self.case, self.zone = stack, directory, case, healthy
         network = Network(stack, directory)
         (directory / "resolv.conf").write_text(case.resolver)
-        start_name_server(stack, lambda query: self.zone(query), ZONE, may_block=False)
+        start_name_server(stack, lambda query: authoritative(self.zone(query)), ZONE, may_block=False)
         self.servers: dict[str, subprocess.Popen] = {}
-        self.start_server("provider")
-        self.start_server("router")
+        if case.unbound is None:
+            self.start_server("provider")
+            self.start_server("router")
+        else:
+            self.start_unbound(case.unbound)
         serve(stack, socketserver.TCPServer((SITE, 80), lambda *_: None))
         self.webhook = Webhook(stack)
         self.alertmanager = Alertmanager(
@@ -98,6 +118,20 @@ class Scene:
                                    "--no-hosts", "--bind-interfaces", f"--listen-address={address}", *flags)
         eventually(lambda: socket.create_connection((address, 53)).close(), 30, pause=0.1)
 
+    def start_unbound(self, settings: tuple[str, ...]) -> None:
+        for address in REGISTRIES:
+            start_name_server(self.stack, lambda query: authoritative([query.response(code=NXDOMAIN)]), address, may_block=False)
+        lines = ["server:", f"interface: {ROUTER}", 'username: ""', 'chroot: ""', 'directory: ""', 'pidfile: ""', "use-syslog: no",
+                 "log-queries: yes", "do-ip6: no", "do-not-query-localhost: no", "module-config: iterator", "local-zone: lan static",
+                 f'local-data: "nas.lan A {SITE}"', *settings]
+        for zone, addresses in {".": REGISTRIES, "com": REGISTRIES, "example": REGISTRIES, "shop.example": [ZONE]}.items():
+            lines += ["stub-zone:", f"name: {zone}", *(f"stub-addr: {address}" for address in addresses)]
+        (self.directory / "unbound.conf").write_text("\n".join(lines) + "\n")
+        libraries = ":".join(map(str, UNBOUND.glob("usr/lib/*-linux-gnu")))
+        start(self.stack, self.directory, "router", "env", f"LD_LIBRARY_PATH={libraries}", UNBOUND / "usr/sbin/unbound", "-d", "-c",
+              self.directory / "unbound.conf")
+        eventually(lambda: socket.create_connection((ROUTER, 53)).close(), 30, pause=0.1)
+
     def stop_server(self, name: str) -> None:
         self.servers[name].kill()
         self.servers[name].wait()
@@ -108,7 +142,16 @@ class Scene:
         self.faults.close()
 
     def queries(self, about: str = "") -> int:
-        return sum("query[" in line and about in line for line in (self.directory / "router.log").read_text().splitlines())
+        lines = (self.directory / "router.log").read_text().splitlines()
+        return sum(("query[" in line or line.endswith(" IN")) and about in line for line in lines)
+
+    def code_for(self, name: str) -> int:
+        """The router's response code for the name's A record."""
+        labels = b"".join(bytes([len(label)]) + label.encode() for label in [*name.split("."), ""])
+        with socket.socket(type=socket.SOCK_DGRAM) as client:
+            client.settimeout(60)
+            client.sendto(struct.pack("!6H", 1, 0x100, 1, 0, 0, 0) + labels + struct.pack("!2H", A, 1), (ROUTER, 53))
+            return client.recv(512)[3] & 15
 
     def report(self, figures: str) -> None:
         print(f"{self.directory.name}: {figures}; random names: {self.queries(' quorum-')}", flush=True)
@@ -180,6 +223,17 @@ def stays_up_with_a_warning(scene: Scene) -> None:
     eventually(is_resolved)
 
 
+def stays_up_while_unbound_avoids_the_zone(scene: Scene) -> None:
+    scene.stay_up(200)
+    scene.repair()
+    scene.stay_up(200)
+    assert (scene.code_for("missing.com"), scene.code_for("host0.shop.example")) == (NXDOMAIN, SERVFAIL)
+    while scene.code_for("host0.shop.example") == SERVFAIL:
+        assert time.monotonic() - scene.began < 720
+        scene.stay_up(5)
+    scene.stay_up(45)
+
+
 SEARCH = {"suffix": "", "resolver": f"nameserver {ROUTER}\nsearch lan shop.example\n"}
 KUBERNETES = f"nameserver {ROUTER}\nsearch shop.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
 CASES = {
@@ -200,6 +254,10 @@ CASES = {
         stays_up_with_a_warning, lambda scene: scene.stop_server("provider"),
         router_flags=("--local=/example/", f"--server=/shop.example/{PROVIDER}")),
     "the router drops queries beyond a rate": Case(stays_up_with_a_warning, limit_the_rate, count=50),
+    "the zone fails behind Unbound": Case(goes_down, failing(SERVFAIL), unbound=()),
+    # With these settings, Unbound gives up on the zone's server sooner, and avoids it for 8 minutes instead of 15.
+    "Unbound loses its uplink for a while": Case(
+        stays_up_while_unbound_avoids_the_zone, cut_the_uplink, count=5, unbound=("infra-cache-max-rtt: 12000", "infra-host-ttl: 480")),
 }
 
 

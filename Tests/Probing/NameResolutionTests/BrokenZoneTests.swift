@@ -1,3 +1,4 @@
+import EventLoops
 import Testing
 
 @testable import NameResolution
@@ -118,6 +119,85 @@ struct BrokenZoneTests {
         #expect(names.everFailed.isEmpty)
     }
 
+    /// As Unbound does, the resolver goes on failing for the zone after its uplink has returned.
+    @Test(arguments: zoneFailures, [0, 20, 40, 59]) func aResolverThatAvoidsAZoneAfterItsOutageTakesNothingDown(reply: Reply, phase: Int64)
+    {
+        let (names, hosts) = start(phase == 0 ? 50 : 1, suffix: ".shop.example")
+        loseUplink(of: names, seconds: 450 + phase, reply: reply)
+        names.override = zone(.serverFailure)
+        let queries: [Int] = (0..<15).map { _ in names.pass(seconds: 60) }
+        #expect(queries.allSatisfy { $0 <= 600 }, "\(queries)")
+        #expect(names.staleHosts == hosts.sorted())
+        names.override = { _, _ in nil }
+        names.pass(seconds: 240)
+        #expect(names.everFailed.isEmpty && names.staleHosts.isEmpty)
+    }
+
+    @Test(arguments: [5, 900]) func aZoneThatIsBrokenAfterAnOutageIsDownSixteenMinutesLater(interval: Int64) {
+        let (names, hosts) = start(1)
+        names.intervalSeconds = interval
+        loseUplink(of: names, seconds: 270)
+        names.override = zone(.serverFailure)
+        names.pass(seconds: 955)
+        #expect(names.everFailed.isEmpty)
+        // A target that is rarely probed fails its next probe.
+        names.pass(seconds: interval == 5 ? 45 : 600)
+        #expect(names.results(of: hosts) == [false])
+    }
+
+    @Test(arguments: [1, 5]) func aNameThatHasResolvedSinceAnOutageIsDownAsSoonAsEver(interval: Int64) {
+        let (names, hosts) = start(2)
+        names.intervalSeconds = interval
+        loseUplink(of: names, seconds: 480)
+        names.override = { [broken = zone(.serverFailure)] name, family in name.hasPrefix("host0") ? broken(name, family) : nil }
+        names.pass(seconds: 45)
+        names.override = zone(.serverFailure)
+        names.pass(seconds: 185)
+        #expect(names.results(of: hosts) == [true, false])
+    }
+
+    /// The probes fail while the uplink is gone, and so look the second name up, which the resolver still has in its cache.
+    @Test func aNameWhoseTTLEndsOnlyAfterAnOutageIsNotBlamedEither() {
+        let (names, hosts) = start(2, suffix: ".shop.example")
+        let end: Int64 = names.now + 540 * MonotonicClock.second
+        let cached: [NetworkAddress] = [NetworkAddress(numeric: "127.0.0.2")].compactMap(\.self)
+        func respond(_ name: String, _ family: AddressChoice.Family, hasUplink: Bool) -> Reply? {
+            guard name == hosts[1], names.now < end else { return hasUplink ? zone(.serverFailure)(name, family) : .serverFailure }
+            return family == .v4 ? .found(cached, ttlSeconds: UInt32((end - names.now) / MonotonicClock.second)) : .noData
+        }
+        names.override = { respond($0, $1, hasUplink: false) }
+        names.pass(seconds: 5)
+        names.hasRoutes = false
+        names.pass(seconds: 475)
+        names.override = { respond($0, $1, hasUplink: true) }
+        names.pass(seconds: 10)
+        names.hasRoutes = true
+        names.pass(seconds: 600)
+        #expect(names.results(of: [hosts[1]]) == [true])
+    }
+
+    @Test func aDeadServerOfAPrivateDomainIsNoOutageOfTheResolver() {
+        let (names, hosts) = start(hosts: ["nas", "host.shop.example"])
+        names.override = { name, _ in name.hasSuffix(".lan") ? .silence : nil }
+        names.pass(seconds: 300)
+        names.override = { name, _ in name.hasSuffix(".lan") ? .silence : name == hosts[1] ? .serverFailure : nil }
+        names.pass(seconds: 195)
+        #expect(names.results(of: hosts) == [true, false])
+    }
+
+    /// The first check of each failure is lost, and no check runs between the failures.
+    @Test func aLostCheckIsNoOutageOfTheResolver() {
+        let (names, hosts) = start(1)
+        loseUplink(of: names, seconds: 60)
+        names.override = { _, _ in nil }
+        names.pass(seconds: 120)
+        loseUplink(of: names, seconds: 60)
+        #expect(names.controlQueries.count { $0.hasSuffix(".com") } == 2)
+        names.override = zone(.serverFailure)
+        names.pass(seconds: 130)
+        #expect(names.results(of: hosts) == [false])
+    }
+
     @Test func aRateLimitThatLetsEachCheckPassTakesNothingDown() {
         let (names, _) = start(50)
         names.override = { [unowned names] _, _ in names.now % ResolverCheck.period == 0 ? nil : .silence }
@@ -193,6 +273,11 @@ struct BrokenZoneTests {
     /// Fails for the hosts in every domain but the first search domain.
     private func zone(_ reply: Reply) -> (String, AddressChoice.Family) -> Reply? {
         { name, _ in name.hasPrefix("host") && name.contains(".") && !name.hasSuffix("a.test") ? reply : nil }
+    }
+
+    private func loseUplink(of names: SimulatedNames, seconds: Int64, reply: Reply = .serverFailure) {
+        names.override = { _, _ in reply }
+        names.pass(seconds: seconds)
     }
 
     private func start(_ count: Int, suffix: String = "", ttl: UInt32 = 0) -> (SimulatedNames, [String]) {
