@@ -16,6 +16,9 @@ public struct HTTPClient: Sendable {
     public var toleratesReset = false
     /// Whether an empty body is accepted although a compressed body is expected, as in browsers.
     public var toleratesEmptyBody: Bool = false
+    /// Whether a redirect counts as it would for a visitor's browser, and not as in Go. `Host` then leaves out a default port, and a
+    /// redirect from another machine to loopback fails, because a visitor would not reach this node there.
+    public var redirectsLikeVisitor: Bool = false
     /// Whether plain HTTP also goes through a `CONNECT` tunnel. A WebSocket needs the tunnel, because a proxy would not forward its
     /// upgrade.
     public var alwaysTunnels: Bool = false

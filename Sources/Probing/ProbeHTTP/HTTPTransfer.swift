@@ -1,3 +1,4 @@
+import Addresses
 import Glibc
 import NameResolution
 import ProbeOptions
@@ -47,7 +48,7 @@ public final class HTTPTransfer {
     private var hasReceivedAll = false
 
     public init(_ request: HTTPRequest, client: HTTPClient, run: ProbeRun, handler: any ResponseHandler) {
-        chain = RedirectChain(request)
+        chain = RedirectChain(request, omitsDefaultPort: client.redirectsLikeVisitor)
         self.client = client
         self.run = run
         self.handler = handler
@@ -140,8 +141,7 @@ public final class HTTPTransfer {
             redirects += 1
             if client.options.followsRedirects, redirects <= RedirectChain.maximumRedirects {
                 close()
-                guard !chain.follow(head, to: location, now: time(nil)) else { return send() }
-                return finish(HTTPFailure(reason: "invalid redirect", "status \(head.status) leads to no valid http or https URL"))
+                return follow(head, to: location)
             }
         }
         if !isRefusal { token?.accepted() }
@@ -150,6 +150,18 @@ public final class HTTPTransfer {
         run.begin("transfer")
         guard let body = handler.body(for: head, of: self) else { return finish(nil) }
         self.body = body
+    }
+
+    private func follow(_ head: ResponseHead, to location: String) {
+        func refuse(_ destination: String) {
+            finish(HTTPFailure(reason: "invalid redirect", "status \(head.status) leads to \(destination)"))
+        }
+        guard chain.follow(head, to: location, now: time(nil)) else { return refuse("no valid http or https URL") }
+        let mayLeadAstray: Bool = client.redirectsLikeVisitor && !chain.isAtFirstAddress && url.isLoopback
+        if mayLeadAstray, !firstAddresses.contains(where: { Address.isLoopback($0.description) }) {
+            return refuse("\(url.shortAuthority), which is each visitor's own machine")
+        }
+        send()
     }
 
     private func advance() {

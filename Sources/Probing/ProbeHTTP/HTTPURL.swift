@@ -1,4 +1,5 @@
 public import Addresses
+import NameResolution
 public import ProbeRuntime
 
 /// An `http` or `https` URL, taken apart.
@@ -17,7 +18,7 @@ public struct HTTPURL: Equatable, Sendable {
         guard isSecure || address.scheme == "http" else {
             throw AddressError("begins with an unknown scheme", allowed: "a URL with http:// or https://")
         }
-        endpoint = HostPort(host: address.host, port: address.port)
+        endpoint = HostPort(host: Self.unescaped(host: address.host), port: address.port)
         credentials = address.credentials
         requestTarget = Self.escaped(Array((address.path ?? "/").utf8)[...])
     }
@@ -33,6 +34,8 @@ public struct HTTPURL: Equatable, Sendable {
     public var shortAuthority: String { Self.authority(host: host, port: port == defaultPort ? nil : port) }
     /// Scheme, host and port: the part that cannot hold a secret.
     public var origin: String { scheme + "://" + authority }
+    /// Whether the host is written as `localhost`, or as an address that always means the local machine.
+    var isLoopback: Bool { Address.isLoopback(endpoint.numeric?.description ?? host) }
     var path: ArraySlice<UInt8> { Array(requestTarget.utf8).prefix { $0 != .questionMark } }
     private var defaultPort: UInt16 { isSecure ? 443 : 80 }
 
@@ -77,6 +80,16 @@ public struct HTTPURL: Equatable, Sendable {
         }
         if segments.last == "." || segments.last == ".." { kept.append("") }
         requestTarget = "/" + kept.joined(separator: "/") + requestTarget.dropFirst(path.count)
+    }
+
+    /// The DNS encoding of an international name that is written with percent escapes, such as `b%C3%BCcher.example`. Any other host is
+    /// returned unchanged. Source: RFC 3986, §3.2.2.
+    private static func unescaped(host: String) -> String {
+        guard host.utf8.contains(.percent) else { return host }
+        let plain: String = Array(host.utf8)[...].percentDecoded[...].text
+        let encoded: String = InternationalHost.encoded(inAddress: plain)
+        let isName: Bool = encoded.utf8.count <= 255 && encoded.utf8.allSatisfy { $0.isLetter || $0.isDigit || ".-_".utf8.contains($0) }
+        return isName && encoded != plain ? encoded : host
     }
 
     /// Escapes the path as Go does: a valid path stays as written, and any other is decoded and encoded anew. In the query, only bytes that

@@ -7,16 +7,24 @@ struct RedirectChain {
         "accept", "accept-charset", "accept-encoding", "accept-language", "cache-control", "connection", "content-type", "origin", "pragma",
         "range", "upgrade", "user-agent",
     ]
+    /// The headers that describe a request's body. Source: Fetch Standard, "request-body-header name".
+    private static let bodyHeaders: [String] = ["content-encoding", "content-language", "content-location", "content-type"]
 
     /// The request to send now.
     private(set) var request: HTTPRequest
     /// Whether every redirect so far was relative, so that the first address still applies.
     private(set) var isAtFirstAddress = true
     private let first: HTTPRequest
+    private let omitsDefaultPort: Bool
     private var cookies = CookieJar()
+    /// Whether a redirect has changed the method or dropped the body.
+    private var hasDroppedBody: Bool = false
 
-    init(_ request: HTTPRequest) {
+    /// Begins a chain with its first request.
+    /// - Parameter omitsDefaultPort: whether `Host` leaves out a port that the scheme implies, although a `Location` has that port.
+    init(_ request: HTTPRequest, omitsDefaultPort: Bool = false) {
         first = request
+        self.omitsDefaultPort = omitsDefaultPort
         self.request = request
     }
 
@@ -51,14 +59,16 @@ struct RedirectChain {
         }
         request.url = url
         if HTTPURL.namesHost(location) {
-            request.authority = url.authority
+            request.authority = omitsDefaultPort ? url.shortAuthority : url.authority
             isAtFirstAddress = false
         }
         if head.status < 307 {
             request.body = []
             if request.method != "HEAD" { request.method = "GET" }
+            hasDroppedBody = request.method != first.method || !first.body.isEmpty
         }
         var headers = first.headers
+        if hasDroppedBody { headers.fields.removeAll { Self.bodyHeaders.contains($0.name.lowercased()) } }
         if !isAtFirstServer {
             headers.fields.removeAll { !Self.harmlessHeaders.contains($0.name.lowercased()) }
             request.body = []

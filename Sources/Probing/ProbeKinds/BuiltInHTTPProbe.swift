@@ -50,6 +50,7 @@ final class BuiltInHTTPProbe: CheckedKind {
             client.options.tls.insecureSkipVerify = skipsVerification
             client.toleratesReset = true
             client.toleratesEmptyBody = true
+            client.redirectsLikeVisitor = true
             let check: ResponseCheck? = rules.content.needsBody ? ResponseCheck(rules, reserved: reserved) : nil
             let transfer: HTTPTransfer = HTTPTransfer(
                 request, client: client, run: run, handler: check.map { $0 as any ResponseHandler } ?? self)

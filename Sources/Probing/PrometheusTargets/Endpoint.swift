@@ -1,5 +1,4 @@
 import Addresses
-import Glibc
 
 /// The host and port of a URL, of `host:port` or of a bare host.
 struct Endpoint: Hashable, CustomStringConvertible {
@@ -14,16 +13,7 @@ struct Endpoint: Hashable, CustomStringConvertible {
         port = address?.port ?? (address?.scheme == "https" ? 443 : 80)
     }
 
-    /// Whether the host always means the local machine. That includes the unspecified address.
-    var isLoopback: Bool {
-        let name = host.hasSuffix(".") ? String(host.dropLast()) : host
-        if name == "localhost" || name.hasSuffix(".localhost") || name == "localhost.localdomain" { return true }
-        var bytes = [UInt8](repeating: 0, count: 16)
-        guard unsafe inet_pton(AF_INET6, name.contains(":") ? name : "::ffff:" + name, &bytes) == 1 else { return false }
-        guard bytes[..<10].allSatisfy({ $0 == 0 }) else { return false }
-        if bytes[10..<12] == [255, 255] { return bytes[12] == 127 || bytes[12...] == [0, 0, 0, 0] }
-        return bytes[10..<15].allSatisfy { $0 == 0 } && bytes[15] <= 1
-    }
+    var isLoopback: Bool { Address.isLoopback(host) }
 
     /// The endpoint with `127.0.0.1` and `::1` written as `localhost`, so that the usual spellings are equal.
     var canonical: Endpoint { ["127.0.0.1", "::1"].contains(host) ? Endpoint("localhost:\(port)") : self }

@@ -63,6 +63,17 @@ public struct Address: Equatable, Sendable {
     /// Whether the host is an IPv6 address, with or without a zone.
     public var isIPv6: Bool { Self.isIPv6(host) }
 
+    /// Whether the host always means the local machine. That includes the unspecified address.
+    public static func isLoopback(_ host: String) -> Bool {
+        let name: String = (host.hasSuffix(".") ? host.dropLast() : host[...]).lowercased()
+        if name == "localhost" || name.hasSuffix(".localhost") || name == "localhost.localdomain" { return true }
+        var bytes = [UInt8](repeating: 0, count: 16)
+        guard unsafe inet_pton(AF_INET6, name.contains(":") ? name : "::ffff:" + name, &bytes) == 1 else { return false }
+        guard bytes[..<10].allSatisfy({ $0 == 0 }) else { return false }
+        if bytes[10..<12] == [255, 255] { return bytes[12] == 127 || bytes[12...] == [0, 0, 0, 0] }
+        return bytes[10..<15].allSatisfy { $0 == 0 } && bytes[15] <= 1
+    }
+
     /// The scheme at the start of a URL, without its colon; nil if the bytes begin with no scheme.
     public static func scheme(of bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         let name: ArraySlice<UInt8> = bytes.prefix { $0.isLetter || $0.isDigit || "+-.".utf8.contains($0) }

@@ -19,6 +19,8 @@ struct RedirectTests {
             "g": "http://a/b/c/g", "../../../g": "http://a/g", "?y/../z": "http://a/b/c/d?y/../z", "#s": "http://a/b/c/d?q",
             "..": "http://a/b/",
             "//g:81": "http://g:81/", "HTTPS://u:p@[::1]:8?x": "https://[::1]:8/?x", "/ä b?u=http://x": "http://a/%C3%A4%20b?u=http://x",
+            "http://B%C3%bccher.example:81/%C3%BC": "http://xn--bcher-kva.example:81/%C3%BC", "//%61": "http://%61/",
+            "//%C3%BC%2Fa": "http://%C3%BC%2Fa/", "//%C3%BC%0A": "http://%C3%BC%0A/", "//%FF": "http://%FF/",
             "ftp://g": nil, "g:80": nil, "http://": nil, "http://g:99999": nil, "http://[::1": nil,
         ]
         for (location, expected) in cases {
@@ -28,7 +30,7 @@ struct RedirectTests {
 
     @Test func noLocationBreaksOutOfItsLine() {
         var random = RandomSource(seed: 1)
-        let pieces = ["http:", "//", "/", "..", "?", "#", "@", ":", "[", "]", "%", "%25", "%0a", "\r\n", " ", "é", "a", "1"]
+        let pieces = ["http:", "//", "/", "..", "?", "#", "@", ":", "[", "]", "%", "%25", "%0a", "\r\n", " ", "é", "%C3%A9", "a", "1"]
         for _ in 0..<3_000 {
             let location = (0...random.next() % 8).map { _ in pieces[Int(random.next() % UInt64(pieces.count))] }.joined()
             guard let url = HTTPURL("a/b")?.resolving(location) else { continue }
@@ -54,6 +56,29 @@ struct RedirectTests {
         let next = try request(from: "a.test", via: ["/x"], status: status)
         #expect("\(next.method) \(next.body)" == (status >= 307 ? "POST [1]" : "GET []"))
     }
+
+    @Test(
+        arguments: [
+            ("POST", [1], [303], false), ("POST", [], [301], false), ("GET", [1], [302], false), ("POST", [1], [303, 307], false),
+            ("POST", [1], [307], true), ("POST", [1], [308, 307], true), ("GET", [], [302], true),
+        ] as [(String, [UInt8], [Int], Bool)])
+    func theHeadersOfABodyGoWithIt(method: String, body: [UInt8], statuses: [Int], areKept: Bool) throws {
+        var request = HTTPRequest(try #require(HTTPURL("a.test")))
+        request.method = method
+        request.body = body
+        request.headers = HeaderFields([("Content-Type", "text/plain"), ("content-encoding", "gzip"), ("Accept", "*/*")])
+        var chain = RedirectChain(request)
+        for status in statuses {
+            _ = chain.follow(ResponseHead(version: "", status: status, headers: HeaderFields(), contentLength: 0), to: "/x", now: 0)
+        }
+        #expect(chain.request.headers.fields.map(\.name) == (areKept ? ["Content-Type", "content-encoding"] : []) + ["Accept", "Referer"])
+    }
+
+    @Test(arguments: [
+        ("localhost:3000", true), ("App.LOCALHOST.", true), ("127.8.0.1", true), ("127.1", true), ("[::1]", true), ("0.0.0.0", true),
+        ("[::]", true), ("[::ffff:127.0.0.1]", true), ("localhost.example", false), ("127.example", false), ("128.0.0.1", false),
+        ("[::2]", false),
+    ]) func loopbackHasManySpellings(authority: String, isLoopback: Bool) { #expect(HTTPURL(authority)?.isLoopback == isLoopback) }
 
     @Test func cookiesKeepToTheirScope() throws {
         let cookies = [
