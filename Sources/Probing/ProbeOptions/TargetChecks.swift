@@ -18,8 +18,8 @@ public struct TargetChecks: Sendable {
 
     public init(_ labels: [Target.Label] = [], patterns: PatternBudget = PatternBudget()) {
         for label in labels {
-            if label.check == .status, label.value.hasSuffix(Self.tooLong) {
-                errors.append("the label \(label.value.dropLast(Self.tooLong.count).description.quoted)\(Self.tooLong)")
+            if let error = Self.error(ofStandIn: label) {
+                errors.append(error)
                 continue
             }
             guard let check = label.check, let flaw = take(label.value, for: check, patterns) else { continue }
@@ -27,12 +27,22 @@ public struct TargetChecks: Sendable {
         }
     }
 
-    private static let tooLong: String = " is too long"
+    /// Why an imported check cannot reach the probers as it is written.
+    public enum Defect: String, CaseIterable, Sendable {
+        case tooLong = " is too long"
+        case mistyped = " is mistyped"
+    }
 
-    /// Returns the label that replaces a check whose value is too long to be replicated. Probers must refuse this label, but any text is a
-    /// valid `quorum_body`. So the replacement is always an invalid `quorum_status`, which probers of all versions refuse.
-    public static func standIn(for check: Target.Check) -> Target.Label {
-        Target.Label(name: Target.Check.status.rawValue, value: check.rawValue + tooLong)
+    /// Returns the label that stands for a defective check. Probers must refuse this label, but any text is a valid `quorum_body`. So it is
+    /// always an invalid `quorum_status`, which probers of all versions refuse.
+    public static func standIn(for name: String, _ defect: Defect) -> Target.Label {
+        Target.Label(name: Target.Check.status.rawValue, value: name + defect.rawValue)
+    }
+
+    /// What is wrong with the check that a label stands for; nil unless the label is a stand-in.
+    public static func error(ofStandIn label: Target.Label) -> String? {
+        guard label.check == .status, let defect = Defect.allCases.first(where: { label.value.hasSuffix($0.rawValue) }) else { return nil }
+        return "the label \(label.value.dropLast(defect.rawValue.count).description.quoted)\(defect.rawValue)"
     }
 
     /// Parses a label's value and stores it as the given check. Returns what is wrong with the value, or nil if it is valid.

@@ -14,7 +14,7 @@ struct FittedLabels {
 
     init(_ written: [String: String]) {
         let kept: [(key: String, value: String)] = written.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
-        var longCheck: Target.Check?
+        var standIn: Target.Label?
         for (name, label) in zip(PublishedLabels.names(for: kept.map(\.key)), kept) {
             let check: Target.Check? = Target.Check(rawValue: name)
             // Masking or cutting would change what a check means.
@@ -23,14 +23,15 @@ struct FittedLabels {
                 losses.append("the label \(name.quoted) is left out, because its name is too long")
             } else if value.utf8.count <= PublishedLabels.maximumValueBytes {
                 labels.append(Target.Label(name: name, value: value))
-            } else if let check {
-                longCheck = check
+            } else if check != nil {
+                standIn = TargetChecks.standIn(for: name, .tooLong)
             } else {
                 labels.append(Target.Label(name: name, value: Self.cut(value, to: PublishedLabels.maximumValueBytes)))
                 losses.append("the label \(name.quoted) is too long, and is cut to \(PublishedLabels.maximumValueBytes) bytes")
             }
         }
-        if let marker = longCheck.map(TargetChecks.standIn) { labels = labels.filter { $0.name != marker.name } + [marker] }
+        if let typo = labels.first(where: SettingLabel.isMistypedCheck) { standIn = TargetChecks.standIn(for: typo.name, .mistyped) }
+        if let standIn { labels = labels.filter { $0.name != standIn.name } + [standIn] }
         if labels.count > PublishedLabels.maximumCount {
             labels = Array((labels.filter(\.isSetting) + labels.filter { !$0.isSetting }).prefix(PublishedLabels.maximumCount))
             losses.append("labels are left out, because there are more than \(PublishedLabels.maximumCount)")

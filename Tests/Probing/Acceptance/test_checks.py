@@ -178,6 +178,21 @@ def test_an_import_with_a_bad_check_is_unknown_and_gets_no_credentials(cleanup, 
     assert len(targets) == 4 and {authorization for _, authorization in secure.requests} == {None}
 
 
+def test_an_import_with_a_mistyped_check_is_unknown_until_it_is_corrected(cleanup, start_cluster):
+    site = Site(cleanup, PAGES)
+    others = [(f"{site.url}/up", "http_2xx", {"quorum_node": "a", "quorum_titel": "A"})]
+    site.imported = [(f"{site.url}/down", "http_2xx", {"quorum_jsn": HEALTH}), *others]
+    cluster = start_cluster(f"--watch.prometheus={site.url}", "--watch.prometheus-interval=1s", "--web.enable-probe", names="a")
+    sick, well = (f"{url}#{module}" for url, module, _ in site.imported)
+
+    def is_explained():
+        assert '"quorum_jsn" is mistyped' in cluster.wait_for({sick: "unknown", well: "up"})[sick].get("detail", "")
+    eventually(is_explained, pause=0.2)
+    assert request(f"http://{cluster.web['a']}/probe?module=http_2xx&target={site.url}/down")[0] == 503
+    site.imported = [(f"{site.url}/down", "http_2xx", {"quorum_json": HEALTH}), *others]
+    cluster.wait_for({sick: "down", well: "up"})
+
+
 def test_built_in_modules_stay_and_a_new_reading_undoes_no_newer_list(tmp_path, site, start_cluster):
     def wait_for_log(words, count):
         def check():

@@ -135,6 +135,22 @@ import Testing
             warnings == [#"in job "web", the label "quorum_slow_abvoe" is no known setting; did you mean quorum_slow_above? (1 target)"#])
     }
 
+    @Test(arguments: [
+        "quorum_jsn", "quorum_josn", "qourum_json", "QUORUM_BODY", "quorum_body_contains", "quorum_status_code", "quorum_staus",
+        "quorum_folow_redirect", "quorum_insecure",
+    ]) func aMistypedCheckCountsAsAnInvalidOne(name: String) throws {
+        let found = read([entry("box/probe?target=a", labels: #","\#(name)":"1","quorum_status":"200""#)])
+        let target = try #require(found.targets.first)
+        #expect(TargetChecks(target.labels).errors == ["the label \"\(name)\" is mistyped"])
+        #expect(found.warnings.map { $0.contains("did you mean") } == [true])
+    }
+
+    @Test(arguments: ["quorum_node", "quorum_mode", "quorum_state", "quorum_size", "quorum_titel", "quorum_key", "quorum", "json"])
+    func anotherLabelIsNoMistypedCheck(name: String) throws {
+        let found = read([entry("box/probe?target=a", labels: #","\#(name)":"1""#)])
+        #expect(found.targets.map(\.hasChecks) == [false])
+    }
+
     @Test(arguments: [#""quorum_body":"ok\n""#, #""quorum_body_not":"*** ERROR ***""#])
     func aCheckThatMayBeDeliberateGetsAWarningAndIsNoLoss(label: String) {
         let found = read([entry("box/probe?target=a", labels: "," + label)])

@@ -43,7 +43,7 @@ public struct TargetModules {
         let usable: [Target.Label] = labels.filter { $0.check.map((kind?.usableChecks ?? []).contains) ?? false }
         let checks: TargetChecks = TargetChecks(usable)
         let unusable: [String] = labels.filter { !usable.contains($0) }.map {
-            "the label \($0.name) has no effect on this \(module.prober) probe"
+            TargetChecks.error(ofStandIn: $0) ?? "the label \($0.name) has no effect on this \(module.prober) probe"
         }
         func refusal(_ reason: String) -> Checked { (.failure(ModuleUnavailable(isDefined: true, description: reason)), unusable) }
         // A bad check makes only an imported target unusable. Files and `watch apply` refuse bad values, so any other target got its value
