@@ -115,7 +115,7 @@ public final class ClusterTransport: Sendable {
     /// Closes a connection, for example because a newer connection replaces it. No `closed` event follows.
     public func close(_ connection: ConnectionID, saying rejection: Rejection? = nil) { onLoop { $0.close(connection, saying: rejection) } }
 
-    /// Reads the certificate files again. New connections use the new certificates, and open connections are not affected.
+    /// Reads the certificate files again. New connections use the new certificates. Open connections stay, unless a CA was removed.
     ///
     /// Waits for the disk, so it must not be called on an event loop.
     ///
@@ -132,7 +132,7 @@ public final class ClusterTransport: Sendable {
             throw .unusableFile(path: files.certificate, problem: "has expired, or its CA has")
         }
         tls.withLock { $0 = renewed }
-        onLoop { $0.tls = renewed }
+        onLoop { $0.use(renewed) }
         return true
     }
 

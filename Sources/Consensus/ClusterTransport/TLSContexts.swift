@@ -12,6 +12,8 @@ struct TLSContexts: Sendable {
     let contents: TLSContents
     /// When the other members will stop accepting this node, because either its own certificate or the last valid CA certificate expires.
     let term: CertificateTerm
+    /// The trusted CAs, in DER.
+    private let trusted: Set<[UInt8]>
 
     /// - Throws: `unusableFile` naming the file, `foreignCertificate` if the certificate does not name this member.
     init(files: TransportSecurity.TLSFiles, hello: Hello) throws(TransportConfigurationError) {
@@ -30,7 +32,10 @@ struct TLSContexts: Sendable {
         client = try TLSContexts.context(TLSSettings(role: .client), with: contents, of: files)
         self.contents = contents
         term = CertificateTerm(chain: chain, certificateAuthorities: certificateAuthorities)
+        trusted = Set(certificateAuthorities.map(\.der))
     }
+
+    func trustsAllCAs(of other: TLSContexts) -> Bool { trusted.isSuperset(of: other.trusted) }
 
     private static func context(
         _ settings: TLSSettings, with contents: TLSContents, of files: TransportSecurity.TLSFiles

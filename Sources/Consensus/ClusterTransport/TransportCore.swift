@@ -13,7 +13,7 @@ final class TransportCore {
     let loop: IOLoop
     let configuration: TransportConfiguration
     /// The TLS contexts for new connections, or nil without TLS.
-    var tls: TLSContexts?
+    private var tls: TLSContexts?
     let logger: Logger
     let names: NameBook
     let lists: ListCoder
@@ -72,6 +72,20 @@ final class TransportCore {
         let address = hello.listenAddress
         hello = new
         if hello.listenAddress.isEmpty { hello.listenAddress = address }
+    }
+
+    /// Uses reloaded certificates. If a CA is no longer trusted, this closes all connections, so that each peer has to pass a new
+    /// handshake. That includes the connections without a hello, which could otherwise finish their handshake under the former CAs.
+    /// Both sides dial again at once, and only a refused dial makes a follower campaign early.
+    func use(_ renewed: TLSContexts) {
+        let hasLostCA: Bool = tls.map { !renewed.trustsAllCAs(of: $0) } ?? false
+        tls = renewed
+        guard hasLostCA else { return }
+        logger.log(level: .info, "a CA is no longer trusted, so all peers must connect again")
+        for connection in Array(inbound.values) { end(connection) }
+        for link in links {
+            if let connection = link.connection { link.end(connection, problem: "closed, to verify its certificate again") }
+        }
     }
 
     func accept(_ id: ConnectionID, isTrusted: Bool) {

@@ -90,7 +90,12 @@ actor ConnectionTable {
 
     private func handle(_ event: WebConnection.Event, of number: WebConnection.Number) {
         switch event {
-        case .request(let exchange): exchanges.yield(exchange)
+        case .request(let exchange):
+            if let connection = connections[number], let former = connection.tls, security?.tls?.checksClients(like: former) == false {
+                // The client repeats its request on a new connection, whose handshake follows the present rules.
+                return cutOff(connection, "the rules for client certificates have changed")
+            }
+            exchanges.yield(exchange)
         case .refused(let status): send(responder.refusal(status: status), on: number)
         case .closed:
             connections[number] = nil

@@ -13,7 +13,7 @@ final class WebConnection {
     private let stream: ByteStream
     private let reader: RequestReader
     /// The TLS settings with which the connection was opened. A reload does not change them.
-    private let tls: ServerTLS?
+    let tls: ServerTLS?
     private let onEvent: (Event) -> Void
     private var presence: AsyncStream<Never>.Continuation?
     /// Whether the connection ends with the present response.

@@ -7,6 +7,8 @@ public struct ServerTLS: Sendable {
     public let context: TLSContext
     let term: CertificateTerm
     private let allowedClientNames: [String]
+    private let clientCA: [UInt8]?
+    private let clientCertificates: WebFile.ClientCertificates
 
     /// Builds the TLS context, and reads when the certificates expire.
     ///
@@ -21,6 +23,13 @@ public struct ServerTLS: Sendable {
             throw Self.configurationError(.noCertificate, in: tls)
         }
         allowedClientNames = tls.allowedClientNames
+        clientCA = tls.clientCA?.bytes
+        clientCertificates = tls.clientCertificates
+    }
+
+    /// Whether a client that passed the handshake under the `former` settings needs no new handshake under these.
+    public func checksClients(like former: ServerTLS) -> Bool {
+        clientCA == former.clientCA && clientCertificates == former.clientCertificates && allowedClientNames == former.allowedClientNames
     }
 
     /// Whether the client's certificate has a name from `client_allowed_sans`, or that list is unset. Call this after each handshake,

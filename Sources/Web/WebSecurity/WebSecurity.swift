@@ -48,7 +48,7 @@ public final class WebSecurity: Sendable {
         settings.withLock { $0.file.headers }.map { (name: $0.name, value: $0.value) }
     }
 
-    /// Reads the file and its certificates again. Connections that are open keep the former ones.
+    /// Reads the file and its certificates again. Open connections keep the former server certificate.
     /// - Returns: whether anything has changed.
     /// - Throws: all errors in the file. The former settings then stay active.
     @discardableResult

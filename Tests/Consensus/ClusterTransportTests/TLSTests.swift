@@ -151,9 +151,10 @@ import WireFormat
         let isChangedUnread = try nodes[0].transport.reloadCertificates()
         #expect(!isChangedUnread)
 
-        // Another authority in the same file: the former certificate would not get through the handshake below.
-        try fixture.makeAuthority("authority")
-        _ = try fixture.issue("a", uri: "quorum://test/node/a", by: "authority", days: 20)
+        // A further authority in the same file. The former contexts would not accept the certificate of c below.
+        try fixture.makeAuthority("second")
+        _ = try fixture.issue("a", uri: "quorum://test/node/a", by: "second", days: 20)
+        try fixture.join(["second", "authority"], as: "authority")
         let isChanged = try nodes[0].transport.reloadCertificates()
         #expect(isChanged)
         let after = try #require(nodes[0].transport.certificateExpirySeconds)
@@ -164,7 +165,7 @@ import WireFormat
 
         // New connections get through the handshake, whichever side dials.
         let c = try TestNode(
-            hello: TestNode.hello("c", incarnation: 3), security: try fixture.security("c", uri: "quorum://test/node/c", by: "authority"))
+            hello: TestNode.hello("c", incarnation: 3), security: try fixture.security("c", uri: "quorum://test/node/c", by: "second"))
         nodes[0].transport.setPeers([try await c.start()])
         _ = try await nodes[0].awaitOpen(.outbound, to: c)
         guard case .mutualTLS(let files) = right else { return }

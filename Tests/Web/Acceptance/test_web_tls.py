@@ -223,7 +223,7 @@ def test_only_the_listed_suites_and_curves_are_used(start_port):
 
 
 @pytest.mark.parametrize("change", [{"client_ca_file": "other-ca.pem"}, {"client_allowed_sans": ["kate.test"]}], ids=["ca", "names"])
-def test_a_reload_keeps_open_connections_and_no_ticket_gets_around_it(start_port, pki, change):
+def test_neither_an_open_connection_nor_a_ticket_gets_around_a_reload(start_port, pki, change):
     port = start_port(**VERIFIED)
     clients = [port.client("email", version) for version in (TLS12, TLS13)]
     sessions = [port.visit(client).session for client in clients]
@@ -237,6 +237,20 @@ def test_a_reload_keeps_open_connections_and_no_ticket_gets_around_it(start_port
         eventually(check, pause=0.05)
         for client, session in zip(clients, sessions, strict=True):
             assert session.has_ticket and not port.visit(client, session).response
+        assert not is_served(before)
+
+
+def test_a_renewed_certificate_of_the_server_keeps_open_connections(start_port, pki):
+    port = start_port(**VERIFIED)
+    client = port.client("email")
+    with client.wrap_socket(port.connect()) as before:
+        configure(pki, **VERIFIED, cert_file="rsa.pem", key_file="rsa.pem")
+        port.process.send_signal(signal.SIGHUP)
+
+        def is_renewed():
+            with client.wrap_socket(port.connect()) as after:
+                assert after.getpeercert(True) != before.getpeercert(True)
+        eventually(is_renewed, pause=0.05)
         assert is_served(before)
 
 
