@@ -30,10 +30,11 @@ extension SetupChange {
         let directory: SetupDirectory = generator.directory
         var whole: [String] = ["ca/*/*.key*", "prometheus/*.key", "*/etc/*/*.key", "*/etc/*/*/*.key", "*/etc/prometheus/alertmanager.yml"]
         whole += ["alertmanager/routes.yml", RouteAddition.path, "prometheus/" + SetupGenerator.passwordFile]
+        whole += ["prometheus/" + WebPassword.prometheusFile, "*/etc/*/" + WebPassword.webFile]
         whole += generator.attachedSecrets.keys.map { "*/etc/*/" + $0 }
         whole += plan.secrets.contents.keys
-        // Include the URL files that setup.yml no longer names, because their URLs still work.
-        whole += ["secrets/*.url", "_secrets/*.url"]
+        // Include the files that setup.yml no longer names, because their URLs and passwords may still work.
+        whole += ["secrets/*.url", "_secrets/*.url", "secrets/*.password", "_secrets/*.password"]
         var found: [String: [Int]] = generator.attachedSecrets
         for path in whole.flatMap(directory.matches) { found[path] = [] }
         for path in [SetupPlan.listName, "*" + SetupPlan.targetsPath].flatMap(directory.matches) {

@@ -5,7 +5,7 @@ extension SetupChange {
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
         let paragraphs: [[String]] =
             occasion == .creation
-            ? [[heading], numbered, requirement, [plan.ports], secretNotes, firstNotes, plan.routes.notes, plan.doubts]
+            ? [[heading], numbered, requirement, [plan.ports], passwordNotes, secretNotes, firstNotes, plan.routes.notes, plan.doubts]
             : [
                 [heading], numbered, requirement, written.isEmpty ? [] : secretNotes, notes,
                 plan.routes.notes + plan.overrideWarnings + (listProblem.map { ["Warning: " + $0] } ?? []), plan.doubts,
@@ -121,6 +121,14 @@ extension SetupChange {
             return "     scp -r \(shellWord(directory.shown(machine.name))) \(host) && ssh root@\(machine.host) ./\(machine.name)/install"
         }
         return [(["Copy each machine's directory to it, and install it, one after the other:"] + commands).joined(separator: "\n")]
+    }
+
+    private var passwordNotes: [String] {
+        guard let password = plan.webPassword else { return [] }
+        return [
+            "The status page and the metrics need the user \(WebPassword.user), with the password in \(directory.shown(password.path)).",
+            "Without TLS on that port, the password travels in clear text. \"A password\" in docs/changing.md shows how to add TLS.",
+        ]
     }
 
     private var firstNotes: [String] {

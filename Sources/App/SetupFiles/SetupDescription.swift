@@ -8,7 +8,7 @@ public struct SetupDescription: Sendable {
     /// The values to write, by their keys in setup.yml. For a missing key, the file gets a commented example. The heading `settings:` is
     /// never commented out.
     var parts: YAMLValue = .nothing
-    /// The secret files that `parts` refers to. Each contains one URL.
+    /// The secret files that `parts` refers to. Each contains one URL, or the web port's password.
     private(set) var secrets: [SetupFile] = []
 
     static let fileName: String = "setup.yml"
@@ -43,6 +43,12 @@ public struct SetupDescription: Sendable {
         if alertmanagers.isEmpty { parts["settings"]?["alert.reload-on-return"] = .text("true") }
     }
 
+    /// Generates a password for the web port.
+    public mutating func addWebPassword() {
+        let file: YAMLValue = keep(WebPassword.random(), as: "web.password")
+        parts[WebPassword.key] = file
+    }
+
     var file: SetupFile { SetupFile(SetupDescription.fileName, text + (usesDocker ? Self.dockerPart : "")) }
 
     /// The directory's setup.yml with `docker: true`. Nil if it has that already.
@@ -58,11 +64,11 @@ public struct SetupDescription: Sendable {
         throw SetupError("--docker cannot change \(directory.shown(fileName)). Write docker: true into it yourself")
     }
 
-    /// Adds a secret file with the URL, and returns the `{file: PATH}` that refers to it in setup.yml.
-    private mutating func keep(_ url: String, as name: String) -> YAMLValue {
+    /// Adds a file with the secret, and returns the `{file: PATH}` that refers to it in setup.yml.
+    private mutating func keep(_ secret: String, as name: String) -> YAMLValue {
         // Avoid the directory of a machine named `secrets`, because that directory is copied to the machine.
         let path: String = (machines.contains { $0.name == "secrets" } ? "_secrets/" : "secrets/") + name
-        secrets.append(SetupFile(path, url))
+        secrets.append(SetupFile(path, secret))
         return .map([YAMLValue.Entry(key: "file", value: .text(path))])
     }
 
@@ -93,6 +99,9 @@ public struct SetupDescription: Sendable {
         # A dead man's switch, which tells you when all machines die. It gets a request every minute.
         \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: {file: secrets/heartbeat.url}")
 
+        # The password of the user \(WebPassword.user), for the status page and the metrics. Without this key, anyone can read them.
+        \(parts[WebPassword.key].map { "web-password: " + $0.flow } ?? "#web-password: {file: secrets/web.password}")
+
         # Options of all nodes: man quorum-exporter. Put the files that they name beside this one.
         #
         # watch.url-interval is how often each node probes a URL. Other targets are probed every 5 s. A shorter interval pages sooner, and
@@ -102,7 +111,7 @@ public struct SetupDescription: Sendable {
         #
         # To keep the target list beside this file, and in git, write `watch.file: []` and deploy the list with `watch apply`.
         #
-        # For a password, web.yml has this line, with the hash from `htpasswd -nBC 10 admin`:
+        # web.yml can turn on TLS. For a further user, it has this line, with the hash from `htpasswd -nBC 10 admin`:
         #   basic_auth_users: {admin: "$2y$10$…"}
         \(part("settings", example: SetupDescription.exampleSettings, isAlwaysThere: true))
 

@@ -18,7 +18,8 @@ extension SetupGenerator {
             files.append(try certificateAuthorities.trusted(.alertmanager, as: "\(folder)/alertmanager-authority.pem"))
             files.append(SetupFile("\(folder)/alertmanager-client.yml", SetupGenerator.client))
         }
-        let generated: [String] = ["config.yml", "targets.yml"] + files.map { String($0.path.dropFirst(folder.count + 1)) }
+        var generated: [String] = ["config.yml", "targets.yml"] + files.map { String($0.path.dropFirst(folder.count + 1)) }
+        if passwordHash != nil { generated.append(WebPassword.webFile) }
         var attachments: Attachments = Attachments(
             in: directory, to: SetupPlan.nodeDirectory, generated: generated, machines: plan.machines)
         let settings: NodeSettings = try settings(machine, attaching: &attachments)
@@ -26,10 +27,13 @@ extension SetupGenerator {
         if let web = settings.texts("web.config.file").first.flatMap(attachments.file) {
             webFiles[machine.name] = try YAMLValue.read(web.bytes, path: directory.shown(web.path))
         }
+        let protected: SetupFile? = try protect(machine, settings: settings, attachments: attachments)?.moved(into: folder)
         let logo: SetupFile? = settings.texts("web.public-logo").first.flatMap(attachments.file)
         files += attachments.files.map { $0.moved(into: folder) }
         files.append(SetupFile("\(folder)/config.yml", configuration(settings, web: webFiles[machine.name], logo: logo)))
+        // Check the user's web configuration as it was written, so that an error has the user's line.
         try check(machine, files)
+        if let protected { files = files.filter { $0.path != protected.path } + [protected] }
         return files + [SetupFile("\(machine.name)/etc/sysctl.d/60-quorum-exporter.conf", SetupGenerator.pings)]
     }
 
@@ -50,6 +54,31 @@ extension SetupGenerator {
                     + "For a list beside setup.yml, write watch.file: [] and deploy the list with 'watch apply'")
         }
         return settings
+    }
+
+    /// Adds the password to a machine's entry in `webFiles`, and returns that web configuration as a file. Nil if there is no password.
+    private mutating func protect(_ machine: Machine, settings: NodeSettings, attachments: Attachments) throws(SetupError) -> SetupFile? {
+        guard let passwordHash else { return nil }
+        let name: String = String((settings.texts("web.config.file").first ?? "").trimmingPrefix(SetupPlan.nodeDirectory + "/"))
+        // A checkout may lack the file, because git ignores it.
+        let isAbsent: Bool = attachments.skipped.contains(name) || attachments.absent.contains(SetupPlan.nodeDirectory + "/" + name)
+        let isMissingInCheck: Bool = directory.isOnlyChecked && isAbsent
+        guard name == WebPassword.webFile || webFiles[machine.name] != nil || isMissingInCheck else {
+            throw SetupError(
+                "\(plan.path): \(WebPassword.key) cannot be added to the web.config.file of \(machine.name), because that is no file "
+                    + "beside setup.yml. Put the file there, or remove \(WebPassword.key)")
+        }
+        var web: YAMLValue = webFiles[machine.name] ?? .nothing
+        var users: YAMLValue = web["basic_auth_users"] ?? .nothing
+        if let own = users[WebPassword.user] {
+            throw SetupError(
+                "\(directory.shown(name)):\(own.line): \(WebPassword.key) in setup.yml already makes the user \(WebPassword.user). "
+                    + "Remove one of the two")
+        }
+        users[WebPassword.user] = .text(passwordHash)
+        web["basic_auth_users"] = users
+        webFiles[machine.name] = web
+        return SetupFile(name, web.lines.joined(separator: "\n"))
     }
 
     private func configuration(_ settings: NodeSettings, web: YAMLValue?, logo: SetupFile?) -> String {

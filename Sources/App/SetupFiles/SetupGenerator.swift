@@ -15,6 +15,8 @@ struct SetupGenerator {
     /// The content of each machine's `--web.config.file`, from which Prometheus's scrape settings are derived. A file that only the machine
     /// has is left out.
     var webFiles: [String: YAMLValue] = [:]
+    /// The bcrypt hash of the plan's `webPassword`.
+    let passwordHash: String?
 
     /// Creates a generator, and loads or creates the plan's CAs.
     ///
@@ -24,6 +26,8 @@ struct SetupGenerator {
         self.directory = directory
         self.version = version
         certificateAuthorities = try CertificateAuthorities(for: plan, in: directory, now: now)
+        let seed: [UInt8] = try certificateAuthorities.trusted(.cluster, as: "").bytes
+        passwordHash = try plan.webPassword?.hash(seed: seed)
     }
 
     /// Generates all files except the CAs and the target list, which are written only once.

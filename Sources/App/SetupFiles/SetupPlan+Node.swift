@@ -26,6 +26,7 @@ extension SetupPlan {
         if machines.count > 1 { settings.values["cluster.join"] = .texts(machines.map(clusterAddress)) }
         // Only the first machine has a target file. The cluster replicates the list, and copies on other machines would go stale.
         if machine == machines.first { settings.values["watch.file"] = .text(SetupPlan.targetsPath) }
+        if webPassword != nil { settings.values["web.config.file"] = .text("\(directory)/\(WebPassword.webFile)") }
         if runsAlertmanager {
             settings.values["alert.alertmanager-config-file"] = .text("\(directory)/alertmanager-client.yml")
             let names: [String] = machines.count == 1 ? ["api"] : ["api", "gossip", "gossip-authority"]
@@ -82,8 +83,8 @@ extension SetupPlan {
     /// A text for the user that lists the open ports, and who can use each.
     var ports: String {
         let isSecured: Bool = machines.allSatisfy { !allSettings($0).texts("web.config.file").isEmpty }
-        let readers: String =
-            isSecured ? "read-only, as web.config.file permits" : "open to anyone who reaches it: read-only, without TLS or a password"
+        let secured: String = webPassword == nil ? "read-only, as web.config.file permits" : "read-only, with a password"
+        let readers: String = isSecured ? secured : "open to anyone who reaches it: read-only, without TLS or a password"
         func numbers(_ key: String, _ usual: Port) -> String {
             Set(machines.map { allSettings($0).port(key) ?? usual.rawValue }).sorted().map { String($0) }.joined(separator: ", ")
         }

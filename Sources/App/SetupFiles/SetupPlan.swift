@@ -10,6 +10,7 @@ struct SetupPlan: Sendable {
     let machines: [Machine]
     let initialMembers: [String]
     let usesDocker: Bool
+    let webPassword: WebPassword?
     let notifiesSomebody: Bool
     let hasHeartbeat: Bool
     let routes: AlertmanagerRoutes
@@ -24,7 +25,7 @@ struct SetupPlan: Sendable {
 
     private static let keys: [String] = [
         "cluster", "machines", "initial-members", "notify", "warnings", "owners", "heartbeat", "settings", "machine-settings",
-        "alertmanager", "existing-alertmanagers", "docker",
+        "alertmanager", "existing-alertmanagers", "docker", WebPassword.key,
     ]
     /// The most Alertmanagers that a node accepts.
     private static let maximumAlertmanagers: Int = 8
@@ -42,6 +43,7 @@ struct SetupPlan: Sendable {
             throw SetupError("\(path): initial-members is missing; allowed: the names of the machines that bootstrap the cluster, or did")
         }
         usesDocker = try reader.boolean(document["docker"] ?? .text("false"), "docker")
+        webPassword = try WebPassword(namedIn: document, reader: reader)
         existingAlertmanagers = try SetupPlan.parse(
             alertmanagers: try reader.texts(document["existing-alertmanagers"], "existing-alertmanagers"),
             flag: "\(path): existing-alertmanagers")

@@ -61,6 +61,9 @@ struct InitCommand: ParsableCommand {
             """))
     var docker: Bool = false
 
+    @Flag(help: ArgumentHelp("Leaves the status page and the metrics open to anyone. By default, they get a generated password."))
+    var noPassword: Bool = false
+
     @Option(help: ArgumentHelp("Where to write. Without --update, it must be new or empty.", valueName: "directory"))
     var output: String = "setup"
 
@@ -85,6 +88,9 @@ struct InitCommand: ParsableCommand {
         guard update || !check else { throw ValidationError("--check needs --update") }
         guard !docker || !check else { throw ValidationError("--docker changes setup.yml, so --check does not take it") }
         guard update || !machines.isEmpty else { throw ValidationError("Missing expected argument '<machine> ...'") }
+        guard !update || !noPassword else {
+            throw ValidationError("--update does not take --no-password. To turn the password off, remove web-password from setup.yml")
+        }
         guard !update || ((machines + notify + notifyFormat + alertmanager).isEmpty && heartbeat == nil && cluster == nil) else {
             throw ValidationError("--update takes only --check, --docker and --output DIRECTORY. Machines and receivers are in setup.yml")
         }
@@ -127,6 +133,7 @@ struct InitCommand: ParsableCommand {
             throw ValidationError(error.description)
         }
         description.usesDocker = docker
+        if !noPassword { description.addWebPassword() }
         // Files of two runs must not mix, because each run has its own CAs.
         if FileManager.default.fileExists(atPath: output), !isEmptyDirectory(output, besides: [".git"]) {
             throw CommandFailure(

@@ -47,13 +47,13 @@ def test_the_files_pass_their_checks_and_keep_their_secrets(binary, tmp_path, ma
     said, setup = succeed(tmp_path, binary, "init", *machines.split(), *flags), tmp_path / "setup"
     assert "s3cret" not in said and ("Nobody is notified" in said) == (not flags)
     assert re.findall(r"(?m)^  (\d+) ", said) == ["10310", "10311", "9093", "9094"][:3 if names == "a" else 4]
-    always = {"ca", "ca.fingerprints", "prometheus", "setup.yml", ".generated", ".gitignore"}
-    assert {path.name for path in setup.iterdir()} == {*names.split(), *always, *["secrets"] * bool(flags)}
+    always = {"ca", "ca.fingerprints", "prometheus", "secrets", "setup.yml", ".generated", ".gitignore"}
+    assert {path.name for path in setup.iterdir()} == {*names.split(), *always}
 
     texts = {path: path.read_text() for path in setup.rglob("*") if path.is_file()}
     keys = [text for text in texts.values() if "PRIVATE KEY" in text]
     assert len(keys) == len(set(keys))
-    secret = {*setup.glob("secrets/*"), *(setup / name / ROUTES for name in names.split())}
+    secret = {*setup.glob("secrets/*.url"), *(setup / name / ROUTES for name in names.split())}
     assert {path for path, text in texts.items() if "s3cret" in text} == (secret if flags else set())
     for path in [setup, *setup.iterdir(), *(path for path, text in texts.items() if re.search("s3cret|PRIVATE KEY", text))]:
         assert stat.S_IMODE(path.stat().st_mode) & 0o077 == 0, path

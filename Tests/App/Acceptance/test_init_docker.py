@@ -10,6 +10,8 @@ from test_init import attempt, succeed
 
 MACHINES = ["a=192.0.2.1", "b=192.0.2.2", "c=[2001:db8::3]"]
 COMPOSE = (ROOT / "packaging/compose/machine.yaml").read_text()
+# With a password, the health check only connects.
+GENERATED = COMPOSE.replace("http://127.0.0.1:10310/-/healthy", "127.0.0.1:10310")
 
 
 def variables(setup, name):
@@ -25,7 +27,7 @@ def test_each_machine_gets_its_files_and_the_steps_are_dockers(binary, tmp_path)
     said, setup = succeed(tmp_path, binary, "init", *MACHINES, "--docker"), tmp_path / "setup"
     assert said.count("docker compose up --attach-dependencies check") == 3 and "install" not in said
     assert [variables(setup, name) for name in "abc"] == [["ADDRESS=192.0.2.1"], ["ADDRESS=192.0.2.2"], ["ADDRESS=[2001:db8::3]"]]
-    assert (setup / "b/compose.yaml").read_text() == COMPOSE
+    assert (setup / "b/compose.yaml").read_text() == GENERATED
     modes = [stat.S_IMODE((setup / path).stat().st_mode) for path in ["b", "b/etc", "b/etc/prometheus/alertmanager-tls"]]
     assert modes == [0o700, 0o700, 0o755]
     assert not re.search("systemctl|journalctl", (setup / "prometheus/quorum.rules.yml").read_text())
@@ -104,7 +106,7 @@ def test_an_update_adds_docker_once_and_loses_no_edit_of_a_copied_compose_file(b
     for _ in range(2):
         succeed(tmp_path, binary, "init", "--update", "--docker")
     text = (setup / "setup.yml").read_text()
-    assert text.startswith(former) and text.count("docker: true") == 1 and (setup / "b/compose.yaml").read_text() == COMPOSE
+    assert text.startswith(former) and text.count("docker: true") == 1 and (setup / "b/compose.yaml").read_text() == GENERATED
 
 
 def test_an_edit_of_a_generated_compose_file_belongs_in_the_override(binary, tmp_path):
@@ -118,7 +120,7 @@ def test_an_edit_of_a_generated_compose_file_belongs_in_the_override(binary, tmp
     assert "keep to setup/setup.yml, and" in attempt(tmp_path, binary, "init", "--update").stderr
     flags.unlink()
     succeed(tmp_path, binary, "init", "--update")
-    assert compose.read_text() == COMPOSE and "30s" in override.read_text()
+    assert compose.read_text() == GENERATED and "30s" in override.read_text()
 
 
 @pytest.mark.parametrize(("line", "flags", "cause"), [

@@ -121,6 +121,7 @@ def test_the_examples_in_the_comments_work(new):
         (new.path / f"secrets/{name}.url").write_text(f"https://hooks.example/{name}")
     examples = new.text("setup.yml").split("#existing-alertmanagers")[0]
     (new.path / "setup.yml").write_text(re.sub(r"(?m)^#(?=[a-z]|  [^ ]|    [^ ])", "", examples))
+    new.edit("setup.yml", "\nweb-password:", "\n#web-password:")
     assert "quorum.password" in new.update()
     assert {name: new.text(f"a/{NODE}/{name}") for name in files} == files
     assert new.receivers("alertname=QuorumServerDown", "team=db") == "db" and "repeat_interval: 12h" in new.text(f"a/{ROUTES}")

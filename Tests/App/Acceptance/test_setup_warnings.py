@@ -34,8 +34,8 @@ def test_every_file_with_a_secret_is_named(own: Setup) -> None:
     write(own, {".gitignore": "/a\n/ca/cluster\n", "modules.yml": f"modules: {{auth: {{prober: http, http: {{{options}}}}}}}",
                 "token": "s3cret", "own.pem": "public", "web.yml": WEB, "secrets/former.url": HOOK,
                 "targets.yml": "- targets: ['http://shop.example/?token=s3cret']"})
-    named = leaks(own.update())
-    assert named == {name for name in commit(own) if re.search(r"s3cret|PRIVATE KEY-|\$2y\$04", own.text(name))}
+    named, password = leaks(own.update()), own.text("secrets/web.password").strip()
+    assert named == {name for name in commit(own) if re.search(rf"s3cret|PRIVATE KEY-|\$2y\$04|{password}", own.text(name))}
     assert {"token", f"c/{NODE}/token", f"c/{NODE}/member.key"} < named
 
 
@@ -79,7 +79,7 @@ def test_a_hook_of_a_linked_worktree_names_a_staged_secret(own: Setup, monkeypat
     directory = git(linked, "rev-parse", "--absolute-git-dir").strip()
     monkeypatch.setenv("GIT_DIR", directory)
     monkeypatch.setenv("GIT_INDEX_FILE", f"{directory}/index")
-    assert leaks(check(linked)[1]) == {"secrets/notify-1.url"}
+    assert leaks(check(linked)[1]) == {"secrets/notify-1.url", "secrets/web.password"}
 
 
 def test_a_file_in_a_submodule_is_judged_by_the_submodule(own: Setup) -> None:

@@ -81,7 +81,7 @@ def test_a_busy_port_of_alertmanager_stops_the_printed_steps_with_its_cause(host
 
 
 def test_the_printed_steps_start_and_change_a_single_machine(host, lan):
-    steps = host.sh(f"{INIT} a.example --docker --notify https://hooks.example/pager")
+    steps = host.sh(f"{INIT} a.example --docker --no-password --notify https://hooks.example/pager")
     host.sh(printed_commands(steps) + re.search(r"Send a test page: (.*)", steps)[1])
     lan.webhook.wait_for("firing", "QuorumTest")
     host.sh("echo '- {targets: [a.example:22]}' >>" + re.search(r"Add your targets to (\S+) on a.example", steps)[1])

@@ -22,7 +22,7 @@ def machine(stack, lan, clone):
     """The set-up belongs to an ordinary user, so some copies change the owner on the machine."""
     host = DockerHost(stack, lan, "a", images_of("machine.yaml"))
     host.load_image()
-    host.sh(f"""{INIT} a.example --docker --notify https://hooks.example/pager
+    host.sh(f"""{INIT} a.example --docker --no-password --notify https://hooks.example/pager
         echo 'modules: {{first: {{prober: tcp}}}}' >{SETUP}/modules.yml
         sed -i 's/^settings:/&\\n  probe.config-file: modules.yml/' {SETUP}/setup.yml
         {INIT} --update; scp -r {SETUP}/a root@a.example:; ({START})

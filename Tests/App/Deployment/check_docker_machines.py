@@ -35,6 +35,7 @@ def test_a_forgotten_first_container_stops_the_loop_with_its_cause(hosts):
     (_, start), (_, remove) = blocks("One container")
     (_, init), (_, loop), _ = blocks("Three machines")
     hosts["a"].sh(f"cd clone; {start}{init}")
+    hosts["a"].lan.password = hosts["a"].sh("cat clone/setup/secrets/web.password").strip()
     assert re.search(r"quorum-node .*10310.* in use", hosts["a"].refuse(f"cd clone; {loop}"))
     assert hosts["b"].sh("ls") == ""
     hosts["a"].sh(remove)
@@ -165,7 +166,7 @@ def test_git_ignores_the_backups_in_the_clone(hosts):
     assert "./survivor.backup" in files and run("git", "check-ignore", *files, cwd=ROOT).split() == files
 
 
-def test_a_password_reaches_all_machines_and_they_stay_healthy(hosts):
+def test_a_further_user_reaches_all_machines_and_they_stay_healthy(hosts):
     # The bcrypt hash of "secret".
     hosts["a"].sh("""cd clone/setup
         echo 'basic_auth_users: {admin: "$2b$04$l9Ez1YcSV7xgWGbAl1KakOP3IzPrFdIA4MzLI4aWT2P2qLEqemNOC"}' >web.yml
@@ -176,3 +177,4 @@ def test_a_password_reaches_all_machines_and_they_stay_healthy(hosts):
         with pytest.raises(OSError, match="401"):
             fetch(f"http://{host.address}:10310/metrics")
         assert samples(host.sh("curl --silent --fail --user admin:secret http://127.0.0.1:10310/metrics"))
+        assert host.get("/api/v1/status")

@@ -6,15 +6,14 @@ import re
 import socketserver
 
 from containers import GATEWAY, wait_for_targets
-from programs import eventually, fetch, request, serve
+from programs import eventually, fetch, login, request, serve
 from guided_site import NOTIFY, PAGE_SECONDS, TARGETS, blocks, expect_refusal, section_of
 
 MANUAL, UPDATE = "docs/changing.md", "Update and install"
 DOWN, SHOP, ADDED = "db1.example:5432", "https://shop.example/", "shop.example:443"
 LIST = f"- {{targets: ['{DOWN}'], labels: {{module: tcp_connect}}}}\n- {{targets: ['{SHOP}'], labels: {{module: http_2xx}}}}\n"
 MODULES = "modules: {tcp_connect: {prober: tcp}, http_2xx: {prober: http}, port: {prober: tcp}}"
-WEB = "basic_auth_users: {reader: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}"
-LOGIN = {"Authorization": "Basic cmVhZGVyOnNlY3JldA=="}
+LOGIN = login("quorum", "secret")
 PACKAGES = "cd; apt install ./quorum-exporter_*.deb prometheus-alertmanager"
 
 
@@ -82,7 +81,7 @@ def test_the_first_year(start_site, cleanup):
     check("a")
 
     admin.sh("cat >~/setup/modules.yml", input=MODULES)
-    admin.sh("cat >~/setup/web.yml", input=WEB)
+    admin.sh("echo secret >~/setup/secrets/web.password")
     for heading in ["More machines", "Modules and other settings", "A password"]:
         edit(admin, heading)
         site.follow(MANUAL, UPDATE)

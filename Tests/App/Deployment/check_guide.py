@@ -5,7 +5,7 @@ import shlex
 import time
 
 from containers import wait_for_targets
-from programs import ROOT, eventually, fetch
+from programs import ROOT, eventually, fetch, request
 from guided_site import PAGE_SECONDS, TARGETS, blocks, expect_refusal
 
 GUIDE = "docs/getting-started.md"
@@ -48,16 +48,17 @@ def test_three_machines(start_site):
     site.webhook.wait_for("firing", "QuorumTest")
 
     for host in map(site.hosts.get, "abc"):
-        assert "\nquorum_target_list_differs 1" not in fetch(f"http://{host.address}:10310/metrics")
+        assert "\nquorum_target_list_differs 1" not in fetch(f"http://{host.address}:10310/metrics", headers=site.login("a"))
+        assert request(f"http://{host.address}:10310/metrics")[0] == 401
 
     # The ping needs the installer's permission. A machine with a new disk installs the same directory.
     a.sh(f"""echo '- {{targets: [hooks.example], labels: {{module: icmp}}}}' >{TARGETS}""")
-    wait_for_targets(site.hosts["a"].address, {"hooks.example": "up"})
+    wait_for_targets(site.hosts["a"].address, {"hooks.example": "up"}, site.login("a"))
     c.sh("systemctl stop quorum-exporter; rm -r /var/lib/quorum-exporter")
     eventually(lambda: a.sh("quorum-exporter members remove c"))
     c.sh("~/c/install")
     a.expect("quorum-exporter members list", "(?s)(voter.*){3}")
-    wait_for_targets(site.hosts["c"].address, {"hooks.example": "up"})
+    wait_for_targets(site.hosts["c"].address, {"hooks.example": "up"}, site.login("a"))
     assert site.webhook.statuses("QuorumServerDown").count("firing") == 1
 
     site.follow(GUIDE, "Adding Prometheus")
@@ -76,7 +77,7 @@ def test_one_machine(start_site):
     site = start_site("a")
     site.follow(GUIDE, "One machine")
     site.check_secrets("a")
-    assert "quorum_build_info" in fetch(f"http://{site.hosts['a'].address}:10310/metrics")
+    assert "quorum_build_info" in fetch(f"http://{site.hosts['a'].address}:10310/metrics", headers=site.login("a"))
     site.machines["a"].sh("systemctl is-enabled quorum-exporter prometheus-alertmanager")
     assert "a is up to date" in site.machines["a"].sh("~/setup/a/install")
     # A lost target file comes back from the node, and is no edit that removes all targets.

@@ -22,7 +22,7 @@ LATE_DISK = """mkdir /srv/disk /srv/ssd
 def install(site: Site, names: str) -> None:
     for name in names:
         site.machines[name].sh("dpkg --install ~/*.deb")
-    site.machines["a"].sh(f"""cd; quorum-exporter init {' '.join(f'{name}.example' for name in names)} --notify https://{NOTIFY}
+    site.machines["a"].sh(f"""cd; quorum-exporter init {' '.join(f'{name}.example' for name in names)} --no-password --notify https://{NOTIFY}
         for name in {' '.join(names)}; do scp -r setup/$name $name.example: && ssh $name.example ./$name/install; done""")
     site.machines["a"].sh(f"cat >{TARGETS}", input=LIST)
 
@@ -163,7 +163,7 @@ def remove_the_machines_that_are_not_listed(site: Site) -> None:
 def start_again_with_another_ca(site: Site) -> None:
     """The new cluster reads the targets from the machine's file."""
     a = site.machines["a"]
-    said = a.sh("cd; quorum-exporter init a.example --output other; ! other/a/install 2>&1")
+    said = a.sh("cd; quorum-exporter init a.example --no-password --output other; ! other/a/install 2>&1")
     store = re.search(r"(?s)has a store in (\S+), of a cluster with another CA.*stop quorum-exporter and delete that directory", said)[1]
     a.sh(f"systemctl stop quorum-exporter; rm -r {store}")
     a.sh("~/other/a/install")

@@ -50,7 +50,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
     admin, webhook = prepare(site), site.webhook
     start_alertmanager(admin, site.machines["monitor"])
     run(admin, "The secrets")
-    assert admin.sh("cd ~/setup; git grep -lE 'hooks.example|PRIVATE KEY' || true") == ""
+    assert admin.sh("cd ~/setup; git grep -lE -e 'hooks.example|PRIVATE KEY' -f secrets/web.password || true") == ""
 
     def check_out(name):
         return f"rm -rf ~/{name}; git clone --quiet ~/setup ~/{name}/setup; cd ~/{name}"
@@ -60,7 +60,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
 
     def expect(states, names="abc"):
         for name in names:
-            wait_for_targets(site.hosts[name].address, states)
+            wait_for_targets(site.hosts[name].address, states, site.login("admin"))
 
     assert "secrets/heartbeat.url" in run(admin, "The CI step", check_out("ci"))
     site.follow(MANUAL, "The CI step")

@@ -78,6 +78,8 @@ class Lan:
         need_networks()
         need(os.geteuid() == 0, "needs root, to run a container engine")
         self.directory, self.lab, self.share, self.machines = directory, directory / "lab", directory / "lab/share", {}
+        # The web ports' password, for `DockerHost.get`.
+        self.password = ""
         stack.callback(self.engines, "down")
         self.engines("up", ENGINE_ROOT)
         former = stack.enter_context(open("/proc/thread-self/ns/net"))
@@ -182,7 +184,8 @@ class DockerHost:
 
     def get(self, path, port=10310):
         """A JSON document from a port of this machine."""
-        return json.loads(self.sh(f"curl --silent --show-error --fail-with-body --globoff 'http://127.0.0.1:{port}{path}'"))
+        curl = "curl --silent --show-error --fail-with-body --globoff" + f" --user quorum:{self.lan.password}" * bool(self.lan.password)
+        return json.loads(self.sh(f"{curl} 'http://127.0.0.1:{port}{path}'"))
 
     def wait_for_targets(self, states, port=10310):
         """Waits until the node at a port shows exactly these targets in these states, and returns them by name."""

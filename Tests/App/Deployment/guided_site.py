@@ -16,7 +16,7 @@ from alertmanagers import Webhook
 from containers import GATEWAY, run
 from machines import Machine
 from network import Host, ip
-from programs import ROOT
+from programs import ROOT, login
 
 NAMES = ["a", "b", "c", "monitor", "d", "admin"]
 TARGETS = "/etc/quorum-exporter/targets.yml"
@@ -112,6 +112,10 @@ class Site:
             if target:
                 self.webhook.wait_for("firing", "QuorumServerDown", target, seconds=PAGE_SECONDS)
                 print(f"== A page about {target}, {time.monotonic() - began:.0f} s after the first command")
+
+    def login(self, name: str) -> dict[str, str]:
+        """With the password that `init` has generated on this machine."""
+        return login("quorum", self.machines[name].sh("cat ~/setup/secrets/web.password").strip())
 
     def describe(self):
         """What the receiver has got, and what each machine knows and has logged."""

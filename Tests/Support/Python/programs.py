@@ -1,5 +1,6 @@
 """Real nodes and a real Prometheus, each stopped when its `ExitStack` closes."""
 
+import base64
 import itertools
 import json
 import os
@@ -38,6 +39,11 @@ def request(url, headers=None):
         response = error
     with response:
         return response.status, response.headers, response.read().decode()
+
+
+def login(user: str, password: str) -> dict[str, str]:
+    """The header of basic authentication."""
+    return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
 
 
 def samples(scrape):

@@ -53,7 +53,7 @@ class World:
         self.setup = scratch / "setup"
         self.start_servers(stack)
         run(program, "init", *(f"{m.name}={m.ip}" for m in self.machines), "--notify", HOOK + "pager", "--heartbeat", HOOK + "heartbeat",
-            "--output", self.setup)
+            "--no-password", "--output", self.setup)
         self.update(f'web.public-listen-address: ":{PUBLIC}"', warnings=[HOOK + "warnings"],
                     owners=[{"name": team, "matchers": [f"team={team}"], "notify": [HOOK + team]} for team in ("db", "web")])
         self.write_list()
