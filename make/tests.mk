@@ -27,6 +27,7 @@ test-prometheus3-pages: test-tools $(NEWEST) test-bundle
 test-stores: $(CHECK_READY) $(NEWEST) .build-victoria/usr/bin/vmalert
 	PATH="$(abspath .build-victoria/usr/bin):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
 		$(CHECK) --numprocesses=2 --dist=worksteal Tests/Metrics/Stores/check_*.py
+	$(WITH_NEWEST) $(CHECK) Tests/Metrics/Acceptance/test_rule_setups.py -k type_and_unit
 
 ## tests each receiver with Debian's Alertmanager and the newest one
 test-receivers: $(RECEIVER_SUITES)

@@ -41,7 +41,8 @@ groups:
           runbook_url: "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
 
       # No leader can report the next three alerts. They read `up` to leave out a dead node's last samples, which federation keeps.
-      # Prometheus 3 can add __type__ and __unit__ to all series but `up`. metric_relabel_configs do not apply to `up` either.
+      # Prometheus 3 can add __type__ and __unit__ to all series but `up`, and most functions drop them again.
+      # metric_relabel_configs do not apply to `up` either.
       # So a rule that matches all labels of `up` drops the dead nodes with `unless`, because `and` could find no live one.
       # `up[5m]` finds a node that died while Prometheus was down and then left discovery, because its samples outlast its `up`.
       - alert: QuorumNoLeader
@@ -76,7 +77,7 @@ groups:
         expr: |
           max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and ignoring (__type__, __unit__) quorum_raft_applied_index
             unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0) == 0
-          and on (cluster, job) (quorum_raft_has_leader and min_over_time(quorum_raft_has_leader[75s]) == 1
+          and on (cluster, job) (quorum_raft_has_leader and ignoring (__type__, __unit__) min_over_time(quorum_raft_has_leader[75s]) == 1
             unless ignoring (__type__, __unit__) ((up or last_over_time(up[5m])) unless last_over_time(up[135s]) == 1))
           unless on (cluster, job) last_over_time(quorum_view_term[35s])
           # Failed scrapes prove no recovery.
@@ -90,7 +91,7 @@ groups:
           description: |-
             Cluster {{ or $labels.cluster $labels.job }} has a leader, but stores nothing new.
             No new outage is noticed. Most likely the disks of a majority are full or hang. Check the storage path on each node.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumviewstale{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumviewstale{{ end }}'
 
       - alert: QuorumAllTargetsGone
         expr: |
@@ -132,18 +133,20 @@ groups:
     rules:
       - alert: QuorumMostServersDown
         # It is a warning if all those targets are. If the scrape job sets `severity` too, Prometheus has renamed the leader's.
+        # After an edit of the job's value, two series differ only in it. The label scraped_severity keeps them apart.
         expr: |
-          topk by (cluster, job, incident, severity) (1, label_replace(
+          topk by (cluster, job, incident, severity) (1, label_replace(label_replace(
             last_over_time(quorum_alert_due{alertname="QuorumMostServersDown"}[75s])
             or (last_over_time(quorum_alert_due{alertname="QuorumMostServersDown"}[1h])
               or ALERTS{alertname="QuorumMostServersDown"} and on (cluster, job)
               last_over_time(ALERTS{alertname=~"Quorum(NoLeader|NoView|ViewStale|AllTargetsGone)", alertstate="firing"}[3m]))
-            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s), "severity", "$1", "exported_severity", "(.+)"))
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s),
+            "scraped_severity", "$1", "severity", "(.+)"), "severity", "$1", "exported_severity", "(.+)"))
           * on (cluster, job, incident, severity) group_right (quorum_url)
           topk by (cluster, job, incident, severity) (1, timestamp(ALERTS{alertname="QuorumMostServersDown"}) > time() - 195
             and ALERTS{alertname="QuorumMostServersDown"}
-            or on (cluster, job, incident, severity) label_replace(
-              last_over_time(quorum_alert_due{alertname="QuorumMostServersDown", quorum_posted=""}[75s]),
+            or on (cluster, job, incident, severity) label_replace(topk without (severity) (1,
+              last_over_time(quorum_alert_due{alertname="QuorumMostServersDown", quorum_posted=""}[75s])),
               "severity", "$1", "exported_severity", "(.+)"))
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
@@ -174,15 +177,16 @@ groups:
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
             unless on (cluster, member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
             # The checksum misses an edit during minutes without a view. A new team must get its page even then.
-            unless on (cluster, job, member) (label_replace(
-              last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s]), "team", "$1", "exported_team", "(.+)")
+            unless on (cluster, job, member) (label_replace(topk without (team) (1,
+              last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])), "team", "$1", "exported_team", "(.+)")
               unless on (cluster, job, member, team) ALERTS{alertname="QuorumServerDown"})
             # A new alert drops the labels that name the leader's machine. Where the nodes have a label of the target, Prometheus has
-            # renamed the target's to exported_NAME. The common ones get their names back.
+            # renamed the target's to exported_NAME. The common ones get their names back. topk keeps only the newest series, because
+            # after an edit of the job's label, label_replace would make two series equal, and the rule would fail.
             or on (cluster, job, member, since)
               label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
               label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-              max without (host, hostname, node, alias, pod) (
+              topk by (cluster, job, member, since) (1, max without (host, hostname, node, alias, pod) (
                 last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
                 and on (instance, host, hostname, node, alias, pod) last_over_time(quorum_view_term[75s]))
               # A target can have one of these labels although the nodes lack it. The nodes' others still go.
@@ -193,7 +197,7 @@ groups:
                 last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted="", pod!=""}[75s])
                 and on (instance, pod) last_over_time(quorum_view_term[75s]))
               or on (cluster, job, instance, member, since)
-                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s]),
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])),
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"),
               "pod", "$1", "exported_pod", "(.+)"), "severity", "$1", "exported_severity", "(.+)"),
@@ -286,7 +290,7 @@ groups:
         # The nodes name more than one cluster ID. Prometheus renames the label if the scrape job sets `id` too.
         expr: |
           count by (cluster, job) (group by (cluster, job, id) (
-            label_replace(last_over_time(quorum_cluster_info[75s]), "id", "$1", "exported_id", "(.+)"))) > 1
+            label_replace(topk without (id) (1, last_over_time(quorum_cluster_info[75s])), "id", "$1", "exported_id", "(.+)"))) > 1
           or group by (cluster, job) (ALERTS{alertname="QuorumMixedClusters", alertstate="firing"})
             and on (cluster, job) max by (cluster, job) (up) == 0
         for: 2m
@@ -297,7 +301,7 @@ groups:
           description: |-
             Different clusters are scraped as {{ or $labels.cluster $labels.job }}.
             Give each cluster its own label `cluster`, or stop the node that has bootstrapped a cluster of its own.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorummixedclusters{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorummixedclusters{{ end }}'
 
       - alert: QuorumLeaderTooOld
         expr: |
@@ -311,7 +315,7 @@ groups:
           description: |-
             Prometheus lacks metrics of cluster {{ or $labels.cluster $labels.job }} that these rules need.
             They may notice no outage. Drop no metric that begins with quorum_, and upgrade all nodes.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumleadertooold{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumleadertooold{{ end }}'
 
       - alert: QuorumReservedLabel
         # Prometheus renames a label of the exporter if the scrape job sets it too. The rules above select by these three.
@@ -325,13 +329,13 @@ groups:
           description: |-
             A scrape label hides the outages of cluster {{ or $labels.cluster $labels.job }}.
             Remove the labels `alertname`, `member` and `quorum_posted` from the nodes' scrape job.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumreservedlabel{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumreservedlabel{{ end }}'
 
       - alert: QuorumTwoLeaders
         expr: |
           count by (cluster, job, id) (group by (cluster, job, instance, id) (
-            label_replace(quorum_cluster_info, "id", "$1", "exported_id", "(.+)")
-            and on (cluster, job, instance) (quorum_raft_is_leader and min_over_time(quorum_raft_is_leader[3m]) == 1)
+            label_replace(topk without (id) (1, quorum_cluster_info), "id", "$1", "exported_id", "(.+)")
+            and on (cluster, job, instance) (quorum_raft_is_leader and ignoring (__type__, __unit__) min_over_time(quorum_raft_is_leader[3m]) == 1)
             unless on (cluster, job, instance) last_over_time(up[5m]) == 0)) > 1
           or group by (cluster, job, id) (ALERTS{alertname="QuorumTwoLeaders", alertstate="firing"})
             and on (cluster, job) max by (cluster, job) (up) == 0
@@ -343,7 +347,7 @@ groups:
           description: |-
             Cluster {{ or $labels.cluster $labels.job }} has more than one leader.
             Restart the one with the lower `quorum_raft_term`, and report this as a bug.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumtwoleaders{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumtwoleaders{{ end }}'
 
   # The warnings. The windows are 15 s longer, so that they contain a sample even when scrapes and evaluations are both 60 s apart.
   - name: quorum-servers
@@ -368,14 +372,14 @@ groups:
             or on (cluster, job, alertname, member)
               label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
               label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-              max without (host, hostname, node, alias, pod) (
+              topk by (cluster, job, alertname, member) (1, max without (host, hostname, node, alias, pod) (
                 quorum_alert_due{alertname=~"QuorumServer[^s].*", alertname!="QuorumServerDown", quorum_posted=""}
                 and on (instance, host, hostname, node, alias, pod) last_over_time(quorum_view_term[90s]))
               or on (cluster, job, instance, alertname, member) max without (pod) (
                 quorum_alert_due{alertname=~"QuorumServer[^s].*", alertname!="QuorumServerDown", quorum_posted="", pod!=""}
                 and on (instance, pod) last_over_time(quorum_view_term[90s]))
               or on (cluster, job, instance, alertname, member)
-                quorum_alert_due{alertname=~"QuorumServer[^s].*", alertname!="QuorumServerDown", quorum_posted=""},
+                quorum_alert_due{alertname=~"QuorumServer[^s].*", alertname!="QuorumServerDown", quorum_posted=""}),
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"),
               "pod", "$1", "exported_pod", "(.+)"), "severity", "$1", "exported_severity", "(.+)"),
@@ -424,8 +428,8 @@ groups:
           * on (cluster, job, finding) group_right (quorum_summary, quorum_url)
           max without (instance, pod, host, hostname, node, alias, alertname) (
             topk by (cluster, job, finding) (1, timestamp(quorum:findings:due) > time() - 195 and quorum:findings:due
-            or on (cluster, job, finding) label_replace(
-              last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s]), "kind", "$1", "finding", "([^:]+).*")))
+            or on (cluster, job, finding) label_replace(topk without (kind) (1,
+              last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s])), "kind", "$1", "finding", "([^:]+).*")))
       # A finding has the same name as when the cluster posts it. `make docs` writes these rules from FindingTable.swift.
       # <!-- findings -->
       - alert: QuorumFinding
@@ -527,7 +531,7 @@ groups:
           description: |-
             Prometheus does not scrape node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }}.
             The node runs, and may become the leader. Check the scrape job, the firewall, TLS and the password.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumnodenotscraped{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumnodenotscraped{{ end }}'
       - alert: QuorumLeaderFlapping
         # A restart of every voter changes the leader at most once for each voter.
         expr: |
@@ -542,7 +546,7 @@ groups:
           description: |-
             The leader of cluster {{ or $labels.cluster $labels.job }} keeps changing.
             Look for an overloaded leader, slow disks, or a network that loses packets.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumleaderflapping{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumleaderflapping{{ end }}'
       - alert: QuorumUnwatched
         # For a day after it happened. A cluster of one is not watched whenever its only node is off.
         expr: |
@@ -557,7 +561,7 @@ groups:
           description: |-
             Cluster {{ or $labels.cluster $labels.job }} had no view for {{ humanizeDuration $value }}.
             Outages in that time were not recorded. The status page shows when it was.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumunwatched{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumunwatched{{ end }}'
       - alert: QuorumProberOverloaded
         expr: |
           (increase(quorum_target_probes_overloaded_total[5m]) > 0) * on (cluster, job, instance) group_left (member)
@@ -569,7 +573,7 @@ groups:
           description: |-
             Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is overloaded.
             Some of its probes have no result. Give it more CPU, or probe less often.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumproberoverloaded{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumproberoverloaded{{ end }}'
       - alert: QuorumServersNotProbed
         expr: |
           (sum without (result, exported_result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])
@@ -583,7 +587,7 @@ groups:
           description: |-
             Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets.
             Its log says why. A target that no node can probe is unknown, and its failure is not noticed.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumserversnotprobed{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumserversnotprobed{{ end }}'
       - alert: QuorumLogLinesDropped
         expr: |
           (increase(quorum_log_dropped_lines_total[15m]) > 0) * on (cluster, job, instance) group_left (member)
@@ -594,4 +598,4 @@ groups:
           description: |-
             Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} loses log lines.
             Its disk is full, or the program that reads its output is slow or gone.
-          runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumloglinesdropped{{ end }}'
+          runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumloglinesdropped{{ end }}'

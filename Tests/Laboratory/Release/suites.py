@@ -75,7 +75,7 @@ SUITES: dict[str, Suite] = {
     "test-kubernetes": Suite(0.8, (*MACHINES, *KUBERNETES), examples=("docs/kubernetes.md",), is_local=True),
     "test-docker": Suite(1, (*MACHINES, PACKAGE_TESTS, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(
-        0.17, (STORES, DASHBOARD_TESTS, "packaging/config.yml"),
+        0.17, (STORES, DASHBOARD_TESTS, "packaging/config.yml", *python("test_rule_setups")),
         examples=("docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
     # It starts many nodes at once, and one site needs 4 s of a timeout of 5 s. So on two cores, no busy suite may join it.
     "test-fallbacks": Suite(

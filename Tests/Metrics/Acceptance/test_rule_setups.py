@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import pytest
+import yaml
 from programs import bundled
 
 STEP, END = 15, 600
@@ -97,6 +98,40 @@ def test_an_edit_of_the_team_moves_the_alert_after_minutes_without_a_view(evalua
     evaluate(inputs, firing(1, 'team="old"', 0, 360) + firing(1, 'team="new"', 360, 600) + firing(0, 'team="old"', 360, 600))
 
 
+@pytest.mark.parametrize(("alert", "label"), [
+    ("QuorumServerDown", "team"), ("QuorumServerDown", "env"), ("QuorumServerSlow", "team"), ("QuorumMostServersDown", "severity")])
+def test_an_edit_of_a_label_of_the_job_leaves_the_alert_with_the_targets_own(evaluate, alert, label):
+    """After the reload, Prometheus takes two scrape intervals to mark the former series as stale."""
+    inputs = []
+    for value, time in {"old": {"end": 240, "gap": range(210, 240)}, "new": {"start": 210}}.items():
+        inputs += [due(alert, **{label: value, f"exported_{label}": "own"}, **time), series("quorum_view_term", **{label: value}, **time)]
+    evaluate(inputs, firing(1, f'alertname="{alert}"', 120, 600) + firing(1, f'{label}="own"', 120, 600))
+
+
+@pytest.mark.parametrize("label", ["id", "kind"])
+def test_an_edit_of_the_jobs_id_or_kind_stops_no_rule(evaluate, label):
+    inputs = []
+    for value, time in {"old": {"end": 240, "gap": range(210, 240)}, "new": {"start": 210}}.items():
+        job = {label: value, **time}
+        inputs += [series("quorum_cluster_info", exported_id="c1", **job), series("quorum_view_term", **job),
+                   due("QuorumFinding", finding="disk_low:a", exported_kind="disk_low", **job)]
+    evaluate(inputs, firing(1, 'kind="disk_low"', 120, 600) + firing(0, 'alertname="QuorumMixedClusters"', 0, 600))
+
+
+@pytest.mark.parametrize("labels", [{"url": "http://a/"}, {"url": "of-the-job", "exported_url": "http://a/"}], ids=["plain", "renamed"])
+def test_each_link_that_asks_for_a_nodes_url_leads_to_the_node(tmp_path, labels):
+    rules = [rule for group in yaml.safe_load(bundled(RULES, {}))["groups"] for rule in group["rules"]]
+    links = {rule["alert"]: link for rule in rules if "query" in (link := rule.get("annotations", {}).get("runbook_url", ""))}
+    assert len(links) > 10
+    always = {"alert": "Always", "expr": "vector(1)", "annotations": links}
+    (tmp_path / "rules.yml").write_text(json.dumps({"groups": [{"name": "links", "rules": [always]}]}))
+    expected = [{"exp_annotations": {alert: f"http://a/runbooks#{alert.lower()}" for alert in links}}]
+    test = {"interval": f"{STEP}s", "input_series": [series("quorum_web_info", **labels)],
+            "alert_rule_test": [{"alertname": "Always", "eval_time": "1m", "exp_alerts": expected}]}
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [test]}))
+    subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, check=True)
+
+
 @pytest.mark.parametrize("every", [60, 90, 120])
 @pytest.mark.parametrize("alert", [*OUTAGES, "QuorumProbersMissing", "QuorumServersUnwatched"])
 def test_slow_scrapes_lose_no_page(evaluate, alert, every):
@@ -157,6 +192,12 @@ def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_
     inputs += [series("up", lambda second: int(second <= 120), every=60, instance=name) for name in "bc"]
     alert = 'alertname="QuorumNoLeader"'
     evaluate(inputs, firing(0, alert, 0, 180) + firing(int(not posts_itself), alert, 210, 600), rules)
+
+
+def test_two_leaders_are_found_with_type_and_unit_labels(evaluate):
+    """Only Prometheus 3 drops these labels in a function such as `min_over_time`, so `make test-stores` repeats this with it."""
+    inputs = [series(name, instance=node, __type__="gauge") for name in ["quorum_cluster_info", "quorum_raft_is_leader"] for node in "ab"]
+    evaluate(inputs, firing(1, 'alertname="QuorumTwoLeaders"', 300, 600))
 
 
 def test_type_and_unit_labels_change_no_alert(evaluate):
