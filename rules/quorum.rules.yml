@@ -6,6 +6,7 @@
 # itself. Prometheus then does not start that alert, but keeps the alert of an outage that already fires.
 #
 # Each critical alert has its own list of labels, to which you can add. An empty value drops a label.
+# No key overrides one that `<<` has merged, because strict parsers refuse that.
 
 groups:
   - name: quorum
@@ -32,13 +33,14 @@ groups:
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
-        annotations: &cluster
-          summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary (print $labels.member ` was down`) }}"
-          description: |-
-            Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary (print $labels.member ` was down`) }}.
-            `quorum-exporter status` on a running node has the details.
-          page_url: "{{ with $labels.quorum_url }}{{ . }}/{{ end }}"
-          runbook_url: "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
+        annotations:
+          <<: &cluster
+            summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary (print $labels.member ` was down`) }}"
+            description: |-
+              Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary (print $labels.member ` was down`) }}.
+              `quorum-exporter status` on a running node has the details.
+            page_url: &page "{{ with $labels.quorum_url }}{{ . }}/{{ end }}"
+          runbook_url: &runbook "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
 
       # No leader can report the next three alerts. They read `up` to leave out a dead node's last samples, which federation keeps.
       # Prometheus 3 can add __type__ and __unit__ to all series but `up`, and most functions drop them again.
@@ -207,14 +209,15 @@ groups:
               "region", "$1", "exported_region", "(.+)"), "datacenter", "$1", "exported_datacenter", "(.+)")))
         labels: {quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &target
-          title: "{{ or $labels.quorum_display_name $labels.member }}"
-          summary: "{{ or $labels.quorum_summary (print $labels.member ` was down`) }}"
           description: "{{ or $labels.quorum_summary (print $labels.member ` was down`) }}."
-          # alertmanager.tmpl leaves these labels out of its texts.
-          external_labels: "{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}"
-          page_url: "{{ with $labels.quorum_url }}{{ . }}/?target=\
-            {{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}"
-          runbook_url: "{{ with $labels.quorum_url }}{{ . }}/runbooks#{{ toLower $labels.alertname }}{{ end }}"
+          <<: &about-target
+            title: "{{ or $labels.quorum_display_name $labels.member }}"
+            summary: "{{ or $labels.quorum_summary (print $labels.member ` was down`) }}"
+            # alertmanager.tmpl leaves these labels out of its texts.
+            external_labels: "{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}"
+            page_url: "{{ with $labels.quorum_url }}{{ . }}/?target=\
+              {{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}"
+            runbook_url: *runbook
 
       # These two count how long their condition has lasted, because a `for` would begin again when Prometheus restarts.
       # The condition stays true for 75 s after its last sample, which the count allows for, or until a slower scrape arrives.
@@ -235,11 +238,12 @@ groups:
         labels: {severity: critical, instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &unknown
-          <<: *cluster
           summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary `no data about some targets` }}"
           description: |-
             Cluster {{ or $labels.cluster $labels.job }}: {{ or $labels.quorum_summary `no data about some targets` }}.
             A target that fails now is not noticed. `quorum-exporter status` on a running node has the details.
+          page_url: *page
+          runbook_url: *runbook
       - alert: QuorumServersUnwatched
         expr: |
           topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
@@ -391,7 +395,7 @@ groups:
         expr: topk by (cluster, job, member) (1, quorum:warnings:due{alertname="QuorumServerWaiting"})
         labels: &own {quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations:
-          <<: *target
+          <<: *about-target
           description: |-
             {{ $labels.quorum_summary }}.
             Make sure that somebody is restoring the parent. This target does not page meanwhile.
@@ -430,93 +434,6 @@ groups:
             topk by (cluster, job, finding) (1, timestamp(quorum:findings:due) > time() - 195 and quorum:findings:due
             or on (cluster, job, finding) label_replace(topk without (kind) (1,
               last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s])), "kind", "$1", "finding", "([^:]+).*")))
-      # A finding has the same name as when the cluster posts it. `make docs` writes these rules from FindingTable.swift.
-      # <!-- findings -->
-      - alert: QuorumFinding
-        expr: |
-          topk by (cluster, job, finding) (1, quorum:findings:due{
-            kind!~"alert_settings_differ|alertmanager_failing|alerts_unconfirmed|certificate_expiring|list_differs|list_held",
-            kind!~"list_refused|maintenance_file_refused|maintenance_files_differ|member_behind|member_degraded|member_flapping",
-            kind!~"member_unknown|module_file_refused|modules_differ|no_failure_tolerance|node_not_ready|prober_impaired",
-            kind!~"prober_not_ready|reload_failed|replica_diverged|resolver_failing|source_stale|web_certificate_expiring"})
-        labels: &finding {severity: warning, quorum_summary: "", quorum_url: ""}
-        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ $labels.kind }}"}
-      - alert: QuorumAlertSettingsDiffer
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alert_settings_differ"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertsettingsdiffer"}}
-      - alert: QuorumAlertmanagerFailing
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alertmanager_failing"})
-        labels: {<<: *finding, alertmanager: "{{ $labels.subject }}"}
-        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertmanagerfailing"}
-      - alert: QuorumAlertsUnconfirmed
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alerts_unconfirmed"})
-        labels: {<<: *finding, alertmanager: "{{ $labels.subject }}"}
-        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertsunconfirmed"}
-      - alert: QuorumCertificateEnds
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="certificate_expiring"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumcertificateends"}}
-      - alert: QuorumMaintenanceFileRefused
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="maintenance_file_refused"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummaintenancefilerefused"}}
-      - alert: QuorumMaintenanceFilesDiffer
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="maintenance_files_differ"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummaintenancefilesdiffer"}}
-      - alert: QuorumMemberBehind
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_behind"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberbehind"}}
-      - alert: QuorumMemberDegraded
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_degraded"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberdegraded"}}
-      - alert: QuorumMemberFlapping
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_flapping"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberflapping"}}
-      - alert: QuorumMemberStatusUnknown
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_unknown"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberstatusunknown"}}
-      - alert: QuorumModuleFileRefused
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="module_file_refused"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummodulefilerefused"}}
-      - alert: QuorumModulesDiffer
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="modules_differ"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummodulesdiffer"}}
-      - alert: QuorumNoSpare
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="no_failure_tolerance"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumnospare"}}
-      - alert: QuorumNodeNotReady
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="node_not_ready"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumnodenotready"}}
-      - alert: QuorumPlaceUnfit
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="prober_not_ready"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumplaceunfit"}}
-      - alert: QuorumProberImpaired
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="prober_impaired"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumproberimpaired"}}
-      - alert: QuorumReloadFailed
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="reload_failed"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumreloadfailed"}}
-      - alert: QuorumReplicaDiverged
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="replica_diverged"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumreplicadiverged"}}
-      - alert: QuorumResolverFailing
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="resolver_failing"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumresolverfailing"}}
-      - alert: QuorumTargetSourceStale
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="source_stale"})
-        labels: {<<: *finding, source: "{{ $labels.subject }}"}
-        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumtargetsourcestale"}
-      - alert: QuorumWatchListDiffers
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_differs"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistdiffers"}}
-      - alert: QuorumWatchListHeld
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_held"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistheld"}}
-      - alert: QuorumWatchListRefused
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_refused"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistrefused"}}
-      - alert: QuorumWebCertificateEnds
-        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="web_certificate_expiring"})
-        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwebcertificateends"}}
-      # <!-- /findings -->
 
       # The leader does not decide the remaining warnings. They are about scrapes, or count what one node did.
       - alert: QuorumNodeNotScraped
@@ -599,3 +516,98 @@ groups:
             Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} loses log lines.
             Its disk is full, or the program that reads its output is slow or gone.
           runbook_url: '{{ with query "quorum_web_info" }}{{ or (first . | label "exported_url") (first . | label "url") | reReplaceAll "/$" "" }}/runbooks#quorumloglinesdropped{{ end }}'
+
+  # A finding has the same name as when the cluster posts it. `make docs` writes these groups from FindingTable.swift.
+  # Mimir allows 20 rules in a group. A rule that moves to another group loses its state, so these have no `for`.
+  # <!-- findings -->
+  - name: quorum-findings-1
+    interval: 15s
+    rules:
+      - alert: QuorumFinding
+        expr: |
+          topk by (cluster, job, finding) (1, quorum:findings:due{
+            kind!~"alert_settings_differ|alertmanager_failing|alerts_unconfirmed|certificate_expiring|list_differs|list_held",
+            kind!~"list_refused|maintenance_file_refused|maintenance_files_differ|member_behind|member_degraded|member_flapping",
+            kind!~"member_unknown|module_file_refused|modules_differ|no_failure_tolerance|node_not_ready|prober_impaired",
+            kind!~"prober_not_ready|reload_failed|replica_diverged|resolver_failing|source_stale|web_certificate_expiring"})
+        labels: &finding {severity: warning, quorum_summary: "", quorum_url: ""}
+        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ $labels.kind }}"}
+      - alert: QuorumAlertSettingsDiffer
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alert_settings_differ"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertsettingsdiffer"}}
+      - alert: QuorumAlertmanagerFailing
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alertmanager_failing"})
+        labels: {<<: *finding, alertmanager: "{{ $labels.subject }}"}
+        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertmanagerfailing"}
+      - alert: QuorumAlertsUnconfirmed
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="alerts_unconfirmed"})
+        labels: {<<: *finding, alertmanager: "{{ $labels.subject }}"}
+        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumalertsunconfirmed"}
+      - alert: QuorumCertificateEnds
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="certificate_expiring"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumcertificateends"}}
+      - alert: QuorumMaintenanceFileRefused
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="maintenance_file_refused"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummaintenancefilerefused"}}
+      - alert: QuorumMaintenanceFilesDiffer
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="maintenance_files_differ"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummaintenancefilesdiffer"}}
+      - alert: QuorumMemberBehind
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_behind"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberbehind"}}
+      - alert: QuorumMemberDegraded
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_degraded"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberdegraded"}}
+      - alert: QuorumMemberFlapping
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_flapping"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberflapping"}}
+      - alert: QuorumMemberStatusUnknown
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="member_unknown"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummemberstatusunknown"}}
+      - alert: QuorumModuleFileRefused
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="module_file_refused"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummodulefilerefused"}}
+      - alert: QuorumModulesDiffer
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="modules_differ"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorummodulesdiffer"}}
+      - alert: QuorumNoSpare
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="no_failure_tolerance"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumnospare"}}
+      - alert: QuorumNodeNotReady
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="node_not_ready"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumnodenotready"}}
+      - alert: QuorumPlaceUnfit
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="prober_not_ready"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumplaceunfit"}}
+      - alert: QuorumProberImpaired
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="prober_impaired"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumproberimpaired"}}
+      - alert: QuorumReloadFailed
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="reload_failed"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumreloadfailed"}}
+      - alert: QuorumReplicaDiverged
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="replica_diverged"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumreplicadiverged"}}
+      - alert: QuorumResolverFailing
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="resolver_failing"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumresolverfailing"}}
+  - name: quorum-findings-2
+    interval: 15s
+    rules:
+      - alert: QuorumTargetSourceStale
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="source_stale"})
+        labels: {<<: *finding, source: "{{ $labels.subject }}"}
+        annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumtargetsourcestale"}
+      - alert: QuorumWatchListDiffers
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_differs"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistdiffers"}}
+      - alert: QuorumWatchListHeld
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_held"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistheld"}}
+      - alert: QuorumWatchListRefused
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="list_refused"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwatchlistrefused"}}
+      - alert: QuorumWebCertificateEnds
+        expr: topk by (cluster, job, finding) (1, quorum:findings:due{kind="web_certificate_expiring"})
+        <<: {labels: *finding, annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#quorumwebcertificateends"}}
+  # <!-- /findings -->

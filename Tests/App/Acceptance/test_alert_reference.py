@@ -11,6 +11,8 @@ from programs import ROOT
 
 RULES = "rules/quorum.rules.yml"
 SHARED = "QuorumFinding"
+# Mimir's default limit.
+GROUP_SIZE = 20
 NONE = "–"
 HOLD = "`--alert.for`"
 
@@ -166,23 +168,28 @@ def rule_delay(alert: str) -> str:
 
 
 def finding_rules() -> str:
-    """A rule for each kind with an alert of its own, after the rule for all other kinds."""
+    """A rule for each kind with an alert of its own, after the rule for all other kinds, in as many groups as they need."""
     own = sorted((kind for kind in kinds() if kind.alert not in (None, SHARED)), key=lambda kind: kind.alert)
     others = [line.replace(" ", "|") for line in textwrap.wrap(" ".join(sorted(kind.name for kind in own)), 115)]
-    lines = [
+    found = [[
         f"- alert: {SHARED}", "  expr: |", "    topk by (cluster, job, finding) (1, quorum:findings:due{",
         ",\n".join(f'      kind!~"{line}"' for line in others) + "})",
         '  labels: &finding {severity: warning, quorum_summary: "", quorum_url: ""}',
-        '  annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ $labels.kind }}"}']
+        '  annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ $labels.kind }}"}']]
     for kind in own:
         annotations = f'annotations: {{<<: *cluster, runbook_url: "{{{{ $labels.quorum_url }}}}/runbooks#{kind.alert.lower()}"}}'
-        lines += [f"- alert: {kind.alert}", f'  expr: topk by (cluster, job, finding) (1, quorum:findings:due{{kind="{kind.name}"}})']
+        lines = [f"- alert: {kind.alert}", f'  expr: topk by (cluster, job, finding) (1, quorum:findings:due{{kind="{kind.name}"}})']
         # As in the cluster's own alert, a label names the subject. The leader has set `member` already.
         if kind.scope in ("cluster", "member"):
             lines.append(f"  <<: {{labels: *finding, {annotations}}}")
         else:
             lines += [f'  labels: {{<<: *finding, {kind.scope}: "{{{{ $labels.subject }}}}"}}', f"  {annotations}"]
-    return textwrap.indent("\n".join(lines) + "\n", 6 * " ")
+        found.append(lines)
+    text = ""
+    for number, first in enumerate(range(0, len(found), GROUP_SIZE), 1):
+        text += f"  - name: quorum-findings-{number}\n    interval: 15s\n    rules:\n"
+        text += "".join(textwrap.indent("\n".join(rule) + "\n", 6 * " ") for rule in found[first:first + GROUP_SIZE])
+    return text
 
 
 def severity(alert: str) -> str:

@@ -132,6 +132,23 @@ def test_each_link_that_asks_for_a_nodes_url_leads_to_the_node(tmp_path, labels)
     subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, check=True)
 
 
+def test_no_group_has_more_rules_than_mimir_allows_by_default():
+    assert max(len(group["rules"]) for group in yaml.safe_load(bundled(RULES, {}))["groups"]) <= 20
+
+
+def test_no_key_overrides_a_merged_one():
+    """A strict parser takes such a key for a duplicate."""
+    def keys(mapping: yaml.MappingNode) -> list[str]:
+        return [name for key, value in mapping.value for name in (keys(value) if key.value == "<<" else [key.value])]
+
+    def duplicates(node: yaml.Node) -> list[str]:
+        if isinstance(node, yaml.MappingNode):
+            own = [f"{node.start_mark.line + 1}: {key}" for key in set(keys(node)) if keys(node).count(key) > 1]
+            return own + [one for _, value in node.value for one in duplicates(value)]
+        return [one for item in node.value for one in duplicates(item)] if isinstance(node, yaml.SequenceNode) else []
+    assert duplicates(yaml.compose(bundled(RULES, {}))) == []
+
+
 @pytest.mark.parametrize("every", [60, 90, 120])
 @pytest.mark.parametrize("alert", [*OUTAGES, "QuorumProbersMissing", "QuorumServersUnwatched"])
 def test_slow_scrapes_lose_no_page(evaluate, alert, every):
