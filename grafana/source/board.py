@@ -65,8 +65,9 @@ class Board(dashboard.Dashboard):
         self.variables([
             source, *choices,
             # A node that responds, or else the best guess. An empty URL would make each link lead into Grafana.
+            # If the scrape job sets `url` too, the node's is in `exported_url`, which the regular expression finds first.
             variable("page", "", f"""
-                query_result(group by(url)(
+                query_result(group by(exported_url,url)(
                   quorum_web_info{{{clause}}} and on(cluster,job,instance) up{{{clause}}} * last_over_time(up[135s]) == 1
                   or on() last_over_time(quorum_web_info{{{clause}}}[7d])
                   or on() label_replace(vector(1), "url", "http://localhost:10310", "", "")

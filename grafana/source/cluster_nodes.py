@@ -9,6 +9,12 @@ def _per_node(title: str, description: str, unit: str, query: str) -> Graph:
     return graph(title, description, unit, {"{{member}}": f"max by(member)(\n  {query}\n  @with_name\n)"})
 
 
+def _percentile(histogram: str) -> str:
+    """Prometheus 3 can store a histogram as one native series, beside its buckets or in place of them."""
+    names = [histogram + "_bucket", histogram]
+    return "(" + "\n  or ".join(f"histogram_quantile(0.99, rate({name}{{@cluster}}[$__rate_interval])) >= 0" for name in names) + ")"
+
+
 def _faults(title: str, description: str, queries: dict[str, str]) -> Panel:
     """A line at zero tells "none" from "not scraped", because a counter may have no series before its first error."""
     panel = graph(title, description, "short", {**queries, "scraped": "0 * group(up{@cluster} == 1)"}, "max last").axis_soft_max(1)
@@ -56,10 +62,10 @@ roles = timeline("Role of each node", "Green: leader. Blue: follower or learner.
 
 commit_latency = _per_node(
     "Commit latency, 99th percentile", "From a proposal to its commit. Good: milliseconds. Slow disks or links raise it.", "s",
-    "(histogram_quantile(0.99, rate(quorum_raft_commit_duration_seconds_bucket{@cluster}[$__rate_interval])) >= 0)")
+    _percentile("quorum_raft_commit_duration_seconds"))
 sync_latency = _per_node(
     "Disk sync latency, 99th percentile", "Good: milliseconds. A node whose writes outlast the election timeout stops voting.", "s",
-    "(histogram_quantile(0.99, rate(quorum_storage_sync_duration_seconds_bucket{@cluster}[$__rate_interval])) >= 0)")
+    _percentile("quorum_storage_sync_duration_seconds"))
 store_size = _per_node("Store size", "Good: bounded.", "bytes", "quorum_storage_log_size_bytes{@cluster}")
 
 links = matrix(

@@ -38,6 +38,7 @@ HISTORIES = {
     "renamed": [BEFORE, Phase(30, members="abd")],
     "renamed at a restart": [BEFORE, Phase(30, members="abd", after_restart=True)],
     "moved": [BEFORE, Phase(30, members="acb")],
+    "job with a url": [Phase(1, 0, node_labels={"url": "of-the-job"})],
     "nodes in a rack": [BEFORE, Phase(6, down=range(24), node_labels={"rack": "nodes"})],
     "maintenance": [BEFORE, Phase(6, down=range(24), maintenance=range(20), dead="c", states={"c": "maintenance"})],
     "every state": [BEFORE, *(Phase(9 - at, states={"c": state}) for at, state in enumerate(["suspect", "degraded", "unknown"]))],
@@ -350,6 +351,7 @@ def test_annotations_mark_elections_and_deaths(show):
 
 @pytest.mark.parametrize(("cluster", "host"), [
     ("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node."), ("never scraped", "localhost"),
+    ("job with a url", "node."),
 ])
 def test_links_lead_to_a_node_that_runs_and_never_into_grafana(show, cluster, host):
     assert re.fullmatch(f"http://{host}:10310", show(cluster, page="http://bookmarked").variable("page"))
