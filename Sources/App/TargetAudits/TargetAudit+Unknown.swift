@@ -39,6 +39,8 @@ extension UnknownCause {
         case .noCertificateAuthorities: self = .certificates
         case .module: self = .module
         case .token: self = .token
+        case .doubtful(.noIPv6Route, _): self = .ipv6
+        case .doubtful(.ownPool, _): self = .pooler
         case .stopped, .other: self = .other
         }
     }

@@ -202,7 +202,7 @@ extension Finding {
         case .targetsUnknown:
             FindingRow(
                 scope: .cause, title: "\(Words.number(count)) \(count == 1 ? "target stays" : "targets stay") unknown: \(cause.words).",
-                advice: "A failure of \(someTargets) is not noticed.",
+                advice: "A failure of \(someTargets) is not noticed." + (cause.remedy.map { " " + $0 } ?? ""),
                 inquiry: "'quorum-exporter watch list --state unknown' has the error.", settlingSeconds: 30, lingeringSeconds: 30,
                 explainedBy: cause.explainedBy, isAboutFiles: cause == .module)
 

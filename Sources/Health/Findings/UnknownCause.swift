@@ -1,7 +1,7 @@
 /// Why targets stay unknown. The raw value is the subject of the finding `targetsUnknown`. So all nodes learn the cause, although error
 /// texts are never sent to other nodes.
 public enum UnknownCause: String, CaseIterable, Sendable {
-    case module, ping, resolver, overload, token, other
+    case module, ping, resolver, overload, token, ipv6, pooler, other
     case certificates = "ca_certificates"
     /// This prober has results for the targets, but no majority agrees on a verdict.
     case votes
@@ -14,8 +14,19 @@ public enum UnknownCause: String, CaseIterable, Sendable {
         case .overload: "the probers lack CPU, memory or file descriptors"
         case .token: "the token server gives no token"
         case .certificates: "no CA certificates are installed"
+        case .ipv6: "the probers have no IPv6 route"
+        case .pooler: "a connection pooler has no server for the probes"
         case .other: "the probes have no result"
         case .votes: "too few probers agree on a result"
+        }
+    }
+
+    /// What to do, for the causes whose error does not say it.
+    var remedy: String? {
+        switch self {
+        case .ipv6: "Give the nodes IPv6, or name those that have it in the label quorum_probers."
+        case .pooler: "If the pooler's clients get through, set it up for the user quorum_probe as in docs/databases.md."
+        case .module, .ping, .resolver, .overload, .token, .certificates, .other, .votes: nil
         }
     }
 
@@ -25,7 +36,7 @@ public enum UnknownCause: String, CaseIterable, Sendable {
         case .resolver: [.resolverFailing]
         case .overload: [.proberImpaired]
         case .votes: [.proberImpaired, .linkBroken]
-        case .ping, .token, .certificates, .other: []
+        case .ping, .token, .certificates, .ipv6, .pooler, .other: []
         }
     }
 }

@@ -87,11 +87,14 @@ final class AddressRace {
     }
 
     /// Ranks a run's result; the race reports the highest. A run without a result ranks above a failure, because its address might have
-    /// responded. Among failures, a response is the most informative, and a missing route the least.
+    /// responded, and so does a pooler that may serve other clients. Among failures, a response is the most informative, and a missing
+    /// route the least. An address that this machine cannot even try ranks last, so that it casts no doubt on the other failures.
     private static func rank(_ result: ProbeResult) -> Int {
         switch result.outcome {
         case .success: 4
         case .noResult: 3
+        case .failure where result.doubt == .ownPool: 3
+        case .failure where result.doubt == .noIPv6Route: -1
         case .failure(let problem): problem.isResponse ? 2 : problem.kind == .unreachable ? 0 : 1
         }
     }

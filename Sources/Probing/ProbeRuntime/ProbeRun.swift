@@ -210,15 +210,17 @@ public final class ProbeRun {
 
     /// Finishes the run as a failure of the target, unless `retry` begins another attempt.
     ///
-    /// - Parameter detail: the cause in a few words. It is shortened and loses control characters and credentials.
-    public func fail(_ problem: TargetProblem, _ detail: String) {
+    /// - Parameters:
+    ///   - detail: the cause in a few words. It is shortened and loses control characters and credentials.
+    ///   - doubt: why the failure may concern only this prober.
+    public func fail(_ problem: TargetProblem, _ detail: String, doubt: FailureDoubt? = nil) {
         if let retry = retry.take(), remaining > .zero {
             for socket in sockets { socket.close() }
             if retry(problem) { return }
         }
         // Name the redirect's host, unless the detail already does, as it does for a wrong status.
         let place: String? = redirectHost.flatMap { detail.contains("://" + $0) ? nil : ", after a redirect to \($0)" }
-        finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail + (place ?? ""))
+        finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail + (place ?? ""), doubt: doubt)
     }
 
     /// Finishes without a result, because of trouble at the prober.
@@ -231,10 +233,10 @@ public final class ProbeRun {
         phases = phases.dropLast() + shared.phases
         phaseBegan = loop.now
         tls = shared.tls
-        finish(shared.outcome, shared.detail)
+        finish(shared.outcome, shared.detail, doubt: shared.doubt)
     }
 
-    private func finish(_ outcome: ProbeResult.Outcome, _ detail: String) {
+    private func finish(_ outcome: ProbeResult.Outcome, _ detail: String, doubt: FailureDoubt? = nil) {
         guard !isFinished else { return }
         isFinished = true
         self.outcome = outcome
@@ -269,6 +271,7 @@ public final class ProbeRun {
         result.metrics = metrics
         result.traffic = traffic
         result.isBlemish = isBlemish
+        result.doubt = doubt
         trial = nil
         race = nil
         result.loginObstacle = loginObstacle

@@ -25,6 +25,8 @@ public final class ProbeLoop: Sendable {
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
         /// Whether each target's results are counted, for `ProbeMeasurements.forEachCount`.
         public var countsResults: Bool = false
+        /// Whether the cluster has ever had a target up, which decides about a `FailureDoubt`. It must not block.
+        public var hasBeenUp: @Sendable (TargetID) -> Bool = { _ in true }
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
         /// Called when one address, or gzip, begins to fail for a target that is up, and when it works again. The callback must not block.

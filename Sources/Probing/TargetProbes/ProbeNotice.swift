@@ -17,7 +17,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
         case .noCertificateAuthorities: self = .noCertificateAuthorities
         case .resolver: self = .localTrouble("the DNS resolver does not respond, or fails")
         case .overloaded, .shortage, .module, .token, .other: self = .localTrouble(obstacle.description)
-        case .stopped: return nil
+        case .stopped, .doubtful: return nil
         }
     }
 

@@ -96,7 +96,7 @@ final class ProbeScheduler {
     }
 
     private func tick() {
-        let ended = threads.takeEnded()
+        let ended = threads.takeEnded().map(settlingDoubt)
         for (target, latest) in ended { judge(latest, of: target) }
         if owner.settings.countsResults {
             owner.results.withLock { results in
@@ -128,6 +128,11 @@ final class ProbeScheduler {
         }
         loop.cancel(timer)
         timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + startSpacing), tick)
+    }
+
+    private func settlingDoubt(_ ended: ProbeThreads.Ended) -> ProbeThreads.Ended {
+        guard ended.latest.result.doubt != nil, !owner.settings.hasBeenUp(ended.target) else { return ended }
+        return (ended.target, ProbeMeasurements.Latest(ended.latest.result.withoutDoubtfulFailure, survey: ended.latest.survey))
     }
 
     private func judge(_ latest: ProbeMeasurements.Latest, of target: TargetID) {

@@ -67,14 +67,17 @@ def test_a_file_that_is_mounted_alone_is_a_finding_once_it_is_replaced(host):
     host.wait_for_targets({"lan.example:9": "down"})
 
 
-def test_a_site_with_only_ipv6_is_down_with_a_hint_and_up_on_the_network_of_the_host(host):
+def test_a_site_with_only_ipv6_is_unknown_with_a_hint_and_up_on_the_network_of_the_host(host):
     site = "http://six.example:8080/"
     host.lan.sh("busybox httpd -p 8080 -h /usr/share/doc; echo ok >/usr/share/doc/index.html")
     host.sh("mkdir config")
     save(host, "config/targets.yml", site)
     node = "docker run --detach --name quorum {} --volume $PWD/config:/config quorum-exporter serve --watch.file /config/targets.yml"
     host.sh(node.format("--publish 10310:10310"))
-    assert "this node has no IPv6 route" in host.wait_for_targets({site: "down"})[site]["detail"]
+
+    def names_the_cause():
+        assert "this node has no IPv6 route" in (host.wait_for_targets({site: "unknown"})[site].get("detail") or "")
+    eventually(names_the_cause)
     host.sh("docker rm --force quorum; " + node.format("--network host"))
     host.wait_for_targets({site: "up"})
 

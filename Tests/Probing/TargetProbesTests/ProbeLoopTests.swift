@@ -32,7 +32,7 @@ import Testing
     /// The first is what connecting gives where IPv6 is turned off. It must not keep the prober from judging all other targets.
     @Test func anAddressWithoutAWayToItSaysNothingOfThisMachine() {
         let cause: String = "this node has no IPv6 route to it (cannot assign requested address)"
-        #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), cause))
+        #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), cause, doubt: .noIPv6Route))
         #expect(SocketError(EADDRNOTAVAIL) == .prober(.shortage("Cannot assign requested address")))
     }
 

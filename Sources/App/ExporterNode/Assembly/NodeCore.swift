@@ -62,9 +62,9 @@ struct NodeCore {
         transport = try ClusterTransport(
             configuration: try Exporter.transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
             onEvent: { driver.handle($0) })
-        watcher = TargetWatcher(try Exporter.probeSettings(configuration, own: own, events: events), logger: logger) { report in
-            executor.execute { driver.received(report) }
-        }
+        var probeSettings = try Exporter.probeSettings(configuration, own: own, events: events)
+        probeSettings.hasBeenUp = { driver.snapshot.view.hasBeenUp($0) }
+        watcher = TargetWatcher(probeSettings, logger: logger) { report in executor.execute { driver.received(report) } }
         modules = ActiveModules(path: configuration.moduleFile, logger: logger) { [watcher] in watcher.use($0) }
         try modules.reload()
         storedTargets = configuration.web.allowsProbe ? StoredTargetSet(recovered.state) : nil

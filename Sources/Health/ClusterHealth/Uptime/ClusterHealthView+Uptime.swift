@@ -1,6 +1,13 @@
 import RaftCore
 
 extension ClusterHealthView {
+    /// Whether the target has ever been up. The history follows a target through a rename. The row's counter adds what the history lacks:
+    /// the time in maintenance, and the time before the last 90 days.
+    public func hasBeenUp(_ target: TargetID) -> Bool {
+        if let position = targetSet.position(of: target), targetSet.rows[position].timesUp > 0 { return true }
+        return uptime?.targets.totals(of: UInt64(target.rawValue), last: UptimeWindow.quarter.milliseconds).up ?? 0 > 0
+    }
+
     /// Adopts another replica's history if it has more `coverage` than this view's own. Both histories must end at the same round.
     ///
     /// - Returns: whether the history was adopted.

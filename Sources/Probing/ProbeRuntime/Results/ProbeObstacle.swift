@@ -13,6 +13,8 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
     case module(String)
     /// The module has no OAuth2 token, or one that may be revoked.
     case token(String)
+    /// A target that has never been up has failed, perhaps only for this prober.
+    case doubtful(FailureDoubt, String)
     case stopped
     case other(String)
 
@@ -26,6 +28,7 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
         case .noCertificateAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
         case .stopped: "the probe was cancelled, because its client has disconnected or the prober is stopping"
         case .shortage(let reason), .resolver(let reason), .module(let reason), .token(let reason), .other(let reason): reason
+        case .doubtful(_, let detail): detail
         }
     }
 }

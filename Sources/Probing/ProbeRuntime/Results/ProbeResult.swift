@@ -12,6 +12,8 @@ public struct ProbeResult: Sendable {
     /// Whether the failure is one that browsers overlook, such as a damaged end of a compressed body.
     var isBlemish: Bool = false
     public var loginObstacle: LoginObstacle?
+    /// Set for a failure that may concern only this prober.
+    public internal(set) var doubt: FailureDoubt?
     /// Why the probe did not succeed, or a note on a success: one line of bounded length, without secrets. It may quote the target.
     public var detail: String
     public var duration: Duration
