@@ -104,6 +104,34 @@ def test_an_error_that_every_client_gets_pages(site, cleanup, tmp_path, binary):
         watched.webhook.wait_for("resolved", PAGE, name)
 
 
+def test_a_healthy_pgbouncer_is_never_down(site, cleanup, tmp_path, binary):
+    closed = Postgres(site, rule="host postgres lookup all reject").wait()
+    prepared = Postgres(site, rule=from_manual(Postgres.WITH_ROLE, site).replace(site.prober, site.host.address)).wait().create_role()
+    doubtful = {"auth-user": PgBouncer(site, server=closed, users=["lookup"], settings="auth_user = lookup").wait(),
+                "trust": PgBouncer(site, server=closed, users=["quorum_probe"], settings="").wait()}
+    up = {"unlisted": PgBouncer(site, server=closed, settings="").wait(),
+          "recipe": PgBouncer(site, server=prepared, users=["quorum_probe"], settings="").wait(),
+          "losing": PgBouncer(site, server=prepared).wait()}
+    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, doubtful | up), names="a")
+
+    def says_what_to_do():
+        assert "2 targets stay unknown: a connection pooler" in " ".join(node.succeed("status").split())
+    eventually(says_what_to_do)
+    states = dict.fromkeys(doubtful, "unknown") | dict.fromkeys(up, "up")
+    node.wait_for(states)
+    for name in states:
+        assert json.loads(node.succeed("watch", "show", name, "--json"))["history"]["outages"] == []
+    assert "refuses" not in detail(node, "recipe")
+
+    node.kill("a")
+    prepared.stop()
+    node.start("a")
+
+    def is_down():
+        assert node.targets()["losing"]["state"] == "down"
+    eventually(is_down)
+
+
 def test_a_full_server_pages(site, cleanup, tmp_path, binary):
     full = {"postgres": Postgres(site, "--max_connections=4", "--superuser_reserved_connections=0", rule="host all all all trust").wait(),
             "mariadb": MariaDB(site, "--max-connections=10").wait().create_account(),

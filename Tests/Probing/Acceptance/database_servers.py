@@ -259,12 +259,16 @@ class Pooler(Server):
 
 
 class PgBouncer(Pooler):
-    """It asks the server for each user's password."""
+    """By default, it asks the server for each user's password."""
+
+    def prepare(self, server, users=(), settings="auth_user = postgres"):
+        self.users, self.settings = ["postgres", "app", *users], settings
+        super().prepare(server)
 
     def configuration(self):
-        (self.data / "users").write_text('"postgres" ""\n"app" ""\n')
+        (self.data / "users").write_text("".join(f'"{user}" ""\n' for user in self.users))
         return (f"[databases]\n* = host={self.server.ip} port={self.server.port}\n[pgbouncer]\nlisten_addr = {self.ip}\n"
-                f"listen_port = {self.port}\nunix_socket_dir =\nauth_type = trust\nauth_file = {self.data}/users\nauth_user = postgres\n")
+                f"listen_port = {self.port}\nunix_socket_dir =\nauth_type = trust\nauth_file = {self.data}/users\n{self.settings}\n")
 
     def command(self):
         return [*self.launcher, self.programs / "pgbouncer", self.data / "configuration"]

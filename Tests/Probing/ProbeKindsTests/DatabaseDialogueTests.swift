@@ -14,12 +14,14 @@ enum ServerBytes {
         postgres("E", "SFATAL\0C\(code)\0M\(message)\0R\(routine)\0\0")
     }
 
+    static func poolerError(_ code: String, _ message: String) -> [UInt8] { postgres("E", "SFATAL\0C\(code)\0M\(message)\0\0") }
+
     static let trust = postgres("R", "\0\0\0\0")
 
     static func mySQL(_ number: UInt8, _ body: [UInt8]) -> [UInt8] { [UInt8(body.count), 0, 0, number] + body }
 
-    static func mySQLError(_ code: Int, number: UInt8) -> [UInt8] {
-        mySQL(number, [0xFF, UInt8(code & 0xFF), UInt8(code >> 8)] + (number == 0 ? "Sorry" : "#HY000Sorry").utf8)
+    static func mySQLError(_ code: Int, number: UInt8, saying message: String = "Sorry") -> [UInt8] {
+        mySQL(number, [0xFF, UInt8(code & 0xFF), UInt8(code >> 8)] + ((number == 0 ? "" : "#HY000") + message).utf8)
     }
 
     static func greeting(offersTLS: Bool = false) -> [UInt8] {
@@ -43,11 +45,12 @@ private func steps(of dialogue: some DatabaseDialogue, _ chunks: [[UInt8]]) -> [
     return steps
 }
 
-/// `up`, or the reason.
+/// `up`, or the reason. A doubtful reason ends with a question mark.
 private func verdict(in steps: [DatabaseStep]) -> String? {
     switch steps.last {
     case .finish(.up, _), .leave: "up"
-    case .finish(.down(let problem, _), _): problem.label
+    case .finish(.down(let problem, _, let doubt), _): problem.label + (doubt == nil ? "" : "?")
+    case .askAgain: "ask again"
     default: nil
     }
 }
@@ -66,7 +69,15 @@ struct DatabaseDialogueTests {
         (ServerBytes.postgresError("57P03", "the database system is in recovery mode"), "starting up"),
         (ServerBytes.postgresError("57P03", "the database system is shutting down"), "shutting down"),
         (ServerBytes.postgresError("57P03", "das Datenbanksystem startet"), "not accepting connections"),
-        (ServerBytes.postgresError("08P01", "server login has been failing, try again later"), "pooler without a server"),
+        (ServerBytes.postgresError("08P01", "server login has been failing, try again later"), "pooler without a server?"),
+        (ServerBytes.poolerError("08P01", "server login has been failing, cached error: no database postgres"), "pooler without a server?"),
+        (ServerBytes.poolerError("08P01", "pooler is shutting down"), "shutting down"),
+        (ServerBytes.poolerError("08P01", #""trust" authentication failed"#), "up"),
+        (ServerBytes.poolerError("28000", #"role "quorum_probe" does not exist"#), "up"),
+        (ServerBytes.poolerError("58000", #"No pool configured for database: "postgres", user: "quorum_probe""#), "up"),
+        (ServerBytes.poolerError("58000", #"Pool down for database: "postgres", user: "quorum_probe""#), "pooler without a server?"),
+        (ServerBytes.poolerError("58000", "terminating connection due to administrator command"), "shutting down"),
+        (ServerBytes.poolerError("58000", "quorum_probe is unknown"), "up"),
         (ServerBytes.postgresError("08P01", "server login has been failing, cached error: no role quorum_probe"), "up"),
         (ServerBytes.postgresError("XX000", "pgpool is not accepting\0Dall backend nodes are down"), "pooler without a server"),
         (ServerBytes.postgresError("58030", "could not read"), "server error"),
@@ -92,7 +103,13 @@ struct DatabaseDialogueTests {
         (ServerBytes.greeting() + ServerBytes.mySQLError(3032, number: 2), "in offline mode", nil),
         (ServerBytes.greeting() + ServerBytes.mySQLError(1226, number: 2), "up", nil),
         (ServerBytes.greeting() + ServerBytes.mySQLError(3159, number: 2), "up", nil), (ServerBytes.greeting() + [0, 0, 0, 2], "up", nil),
-        (ServerBytes.mySQLError(1129, number: 0), "up", .blocked), (ServerBytes.mySQLError(1130, number: 0), "up", .missingAccount),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(6400, number: 2), "in offline mode", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(6401, number: 2), "in offline mode", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1815, number: 2), "server error", nil),
+        (ServerBytes.mySQLError(1815, number: 0, saying: "Session creation failed"), "pooler without a server", nil),
+        (ServerBytes.mySQLError(1129, number: 0, saying: "unblock with 'mariadb-admin flush-hosts'"), "up", .blocked),
+        (ServerBytes.mySQLError(1129, number: 0, saying: "temporarily blocked"), "up", nil),
+        (ServerBytes.mySQLError(1130, number: 0), "up", .missingAccount),
         (ServerBytes.mySQLError(1040, number: 0), "too many connections", nil),
         (ServerBytes.mySQLError(1053, number: 0), "shutting down", nil), (ServerBytes.mySQLError(2003, number: 0), "server error", nil),
         (Array("SSH-2.0-OpenSSH\r\n".utf8), "no MySQL", nil),
@@ -103,6 +120,16 @@ struct DatabaseDialogueTests {
             #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: false), chunks)) == expected)
             for offer in "SN".utf8 { #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: true), [[offer]] + chunks)) == expected) }
         }
+    }
+
+    @Test(arguments: [
+        (ServerBytes.poolerError("08P01", #"role "quorum_probe" does not exist"#), "ask again"),
+        (ServerBytes.poolerError("42501", #"permission denied for database "postgres""#), "ask again"),
+        (ServerBytes.postgresError("28000", #"role "quorum_probe" does not exist"#), "up"),
+        (ServerBytes.poolerError("08P01", "no such database: postgres"), "up"), (ServerBytes.poolerError("08P01", "no such user"), "up"),
+    ])
+    func `only a refusal that a pooler may have passed on takes a second connection`(response: [UInt8], expected: String) {
+        #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: false, mayAskAgain: true), [response])) == expected)
     }
 
     @Test func `a PostgreSQL that trusts the prober gets a goodbye`() {
@@ -155,7 +182,7 @@ struct DatabaseDialogueTests {
                 switch taken.last {
                 case .leave: ""
                 case .finish(.up(let note), _): note
-                case .finish(.down(_, let detail), _): detail
+                case .finish(.down(_, let detail, _), _): detail
                 default: nil
                 }
             #expect(words?.unicodeScalars.allSatisfy { (" "..."~").contains($0) || $0 == "…" } == true, "\(bytes)")

@@ -221,6 +221,56 @@ struct MySQLLoginTests {
         #expect(logins.plan(timeout: .seconds(5), at: now + .seconds(7)) == .knock)
     }
 
+    /// MaxScale locks an address out at ten refused logins, and forgets them after a minute without one.
+    @Test(arguments: [1, 3, 7]) func `probers without the account soon stop locking their shared address out`(count: Int) {
+        var probers = [MySQLLogins](repeating: MySQLLogins(), count: count)
+        let start = ContinuousClock.now
+        var refusals = 0
+        var lastRefusal = 0
+        var lockedSeconds = 0
+        for second in 0..<Self.day {
+            let now = start + .seconds(second)
+            if second - lastRefusal > 60 { refusals = 0 }
+            if refusals >= 10 { lockedSeconds += 1 }
+            for index in probers.indices where (second + index).isMultiple(of: 5) {
+                guard probers[index].plan(timeout: .seconds(5), at: now) == .logIn else {
+                    #expect(probers[index].lastVerdict(at: now) != nil)
+                    continue
+                }
+                probers[index].connected()
+                if refusals >= 10 {
+                    probers[index].ended(with: .lockedOut(error: "1129"), after: .zero, at: now)
+                    continue
+                }
+                refusals += 1
+                lastRefusal = second
+                probers[index].greeted(at: now)
+                probers[index].ended(with: Self.missing, after: .zero, at: now)
+            }
+        }
+        #expect((1...300).contains(lockedSeconds))
+        #expect(probers.allSatisfy { $0.obstacle == .missingAccount })
+    }
+
+    @Test func `the account ends the pauses after a lockout`() {
+        var world = World()
+        world.response = .lockedOut(error: "1129")
+        world.run(seconds: 5)
+        world.response = Self.missing
+        world.run(seconds: 65)
+        world.response = .accepted
+        world.run(seconds: 75)
+        #expect(world.began == [0, 65, 130, 135, 140])
+        #expect(world.logins.isBlank)
+    }
+
+    @Test func `MySQL's own block causes no pause, so that a hang is still seen`() {
+        var world = World()
+        world.response = .refused(.blocked, error: "1129")
+        world.run(seconds: 15)
+        #expect(world.began == [0, 5, 10])
+    }
+
     @Test func `a year of broken TLS stays far below the server's limit of errors`() {
         var tls = MySQLLogins().tls
         var handshakes = 0

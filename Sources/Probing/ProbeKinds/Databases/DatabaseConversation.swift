@@ -10,6 +10,8 @@ final class DatabaseConversation<Dialogue: DatabaseDialogue> {
     private(set) var lastSent: ContinuousClock.Instant?
     /// Runs before the probe's first message is sent.
     var onFirstSend: (() -> Void)?
+    /// Runs for `DatabaseStep.askAgain`, with the connection closed.
+    var onAskAgain: (() -> Void)?
     private var reader: DatabaseReader<Dialogue>
     private let run: ProbeRun
     private let connection: ProbeConnection
@@ -57,12 +59,16 @@ final class DatabaseConversation<Dialogue: DatabaseDialogue> {
                 send(reader.dialogue.secured())
             }
         case .leave: run.succeed()
+        case .askAgain:
+            connection.announcesEndOfTLS = false
+            connection.close()
+            onAskAgain?()
         case .finish(let verdict, let goodbye):
             send(goodbye)
             connection.announcesEndOfTLS = false
             switch verdict {
             case .up(let note): run.succeed(note: note)
-            case .down(let problem, let detail): run.fail(problem, detail)
+            case .down(let problem, let detail, let doubt): run.fail(problem, detail, doubt: doubt)
             }
         }
     }

@@ -20,6 +20,8 @@ enum DatabaseStep: Equatable {
     case startTLS(after: [UInt8] = [])
     /// The server is up, and waits for a password that the probe does not have.
     case leave
+    /// The response may be a passing one, so another connection decides.
+    case askAgain
     /// The server closes the connection by itself, or after the goodbye.
     case finish(DatabaseVerdict, goodbye: [UInt8] = [])
 
@@ -29,7 +31,7 @@ enum DatabaseStep: Equatable {
 /// What a database's response means for the target.
 enum DatabaseVerdict: Equatable {
     case up(note: String = "")
-    case down(TargetProblem, detail: String)
+    case down(TargetProblem, detail: String, doubt: FailureDoubt? = nil)
 
     /// A server's message for a note or a detail, with room for the address and the user that it may name.
     static func quote(_ message: ArraySlice<UInt8>) -> String { ProbeResult.quote(message, limit: 120) }

@@ -32,6 +32,9 @@ private struct Server {
     let port: UInt16
     let name: String
 
+    /// PgBouncer passes its server's refusal on again after 15 s. A probe that waited for that would be up only now and then.
+    private static let waitForSecondResponse: Duration = .seconds(5)
+
     func withAttempts<Value: Sendable>(_ body: (inout TLSAttempts) -> Value) -> Value {
         run.withLessons { body(&$0[tlsAt: address]) }
     }
@@ -49,15 +52,23 @@ private struct Server {
     }
 
     /// PostgreSQL tells its state only after the handshake. So if the handshake fails or stalls, this asks again without TLS.
-    func askPostgres(withTLS: Bool) {
+    func askPostgres(withTLS: Bool, mayAskAgain: Bool = true) {
         connect { connection in
-            let conversation = conversation(PostgresDialogue(asksForTLS: withTLS), on: connection)
+            let conversation = conversation(PostgresDialogue(asksForTLS: withTLS, mayAskAgain: mayAskAgain), on: connection)
+            conversation.onAskAgain = {
+                run.after(Self.waitForSecondResponse, run.failAsWaitingForPool)
+                askPostgres(withTLS: withTLS, mayAskAgain: false)
+            }
+            run.onTimeout = {
+                let isLoginWaiting: Bool = conversation.dialogue.hasResponded && conversation.tls != .begun
+                if isLoginWaiting { run.failAsWaitingForPool() } else { run.failAsHanging() }
+            }
             var hasGivenUpTLS = false
             func giveUpTLS() {
                 guard conversation.tls == .begun, !exchange(&hasGivenUpTLS, with: true) else { return }
                 withAttempts { $0.failed() }
                 connection.close()
-                askPostgres(withTLS: false)
+                askPostgres(withTLS: false, mayAskAgain: mayAskAgain)
             }
             run.onFinish = { if conversation.tls == .complete { withAttempts { $0.succeeded() } } }
             if withTLS { run.after(run.remaining / 2, giveUpTLS) }
@@ -68,4 +79,10 @@ private struct Server {
 
 extension ProbeRun {
     func failAsHanging() { fail(DatabaseProblem.hangs, "the server accepted the connection, but did not respond in time") }
+
+    /// PgBouncer lets a client that it trusts wait until the server accepts that client's user. Source: its `finish_client_login`.
+    fileprivate func failAsWaitingForPool() {
+        let detail: String = "the server responds, but lets the login wait. A pooler may do that only to this probe; see docs/databases.md"
+        fail(DatabaseProblem.hangs, detail, doubt: .ownPool)
+    }
 }

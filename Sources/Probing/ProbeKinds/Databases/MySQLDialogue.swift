@@ -20,6 +20,8 @@ struct MySQLDialogue: DatabaseDialogue {
     enum Response: Equatable {
         case accepted
         case refused(LoginObstacle, error: String)
+        /// A proxy refuses the prober's address for a while, because it has refused too many logins from there.
+        case lockedOut(error: String)
         case failed(DatabaseVerdict)
 
         var verdict: DatabaseVerdict {
@@ -29,6 +31,8 @@ struct MySQLDialogue: DatabaseDialogue {
                 .up(note: "the account \(Target.Database.user) is missing or refused: \(error). Create it as in docs/databases.md")
             case .refused(.blocked, let error):
                 .up(note: "the server has blocked this address: \(error). Run 'mysqladmin flush-hosts' there")
+            case .lockedOut(let error):
+                .up(note: "refused logins have locked out this address: \(error). Create the account as in docs/databases.md")
             case .failed(let verdict): verdict
             }
         }
@@ -40,16 +44,6 @@ struct MySQLDialogue: DatabaseDialogue {
         static let methods: UInt32 = 0x8_0000
         /// Beside those above: long passwords, and a length before the password.
         static let wanted: UInt32 = protocol41 | methods | 0x1 | 0x8000
-    }
-
-    private enum Code {
-        static let tooManyConnections: Int = 1040
-        static let unknownHostName: Int = 1042
-        static let shutdown: Int = 1053
-        static let hostBlocked: Int = 1129
-        static let offlineMode: Int = 3032
-        /// The account is unknown, has a password or an unusable method, has expired, or is locked.
-        static let ofAccount: [Int] = [1044, 1045, 1130, 1251, 1275, 1524, 1698, 1820, 1862, 3118, 3955, 4150, 4151]
     }
 
     private static let maximumSwitches: Int = 3
@@ -106,14 +100,13 @@ struct MySQLDialogue: DatabaseDialogue {
     }
 
     private func classify(_ error: ServerError) -> Response {
-        switch error.code {
-        case Code.tooManyConnections: .failed(.down(DatabaseProblem.isFull, detail: error.text))
-        case Code.shutdown: .failed(.down(DatabaseProblem.stops, detail: error.text))
-        case Code.offlineMode: .failed(.down(DatabaseProblem.isOffline, detail: error.text))
-        case Code.hostBlocked: .refused(.blocked, error: error.text)
-        case _ where Code.ofAccount.contains(error.code): .refused(.missingAccount, error: error.text)
-        case Code.unknownHostName: .failed(.up(note: "the server refuses only this prober: \(error.text)"))
-        default: .failed(isGreeted ? .up(note: "the login failed: \(error.text)") : .down(DatabaseProblem.fails, detail: error.text))
+        switch DatabaseError(database: .mysql, code: String(error.code), message: error.message).meaning {
+        case .everyClient(let problem): .failed(.down(problem, detail: error.text))
+        case .onlyProber(let obstacle?): .refused(obstacle, error: error.text)
+        case .onlyProber(nil): .failed(.up(note: "the server refuses only this prober: \(error.text)"))
+        case .lockout: .lockedOut(error: error.text)
+        case .ownPool, .perhapsPassedOn, nil:
+            .failed(isGreeted ? .up(note: "the login failed: \(error.text)") : .down(DatabaseProblem.fails, detail: error.text))
         }
     }
 
@@ -148,13 +141,16 @@ struct MySQLDialogue: DatabaseDialogue {
 
     private struct ServerError {
         let code: Int
+        let message: String
         let text: String
 
         init(_ body: ArraySlice<UInt8>) {
             code = MySQLDialogue.number(body.dropFirst().prefix(2))
             let rest: ArraySlice<UInt8> = body.dropFirst(3)
             // After a greeting, `#` and five characters of the SQL state come before the message.
-            text = "error \(code), \(DatabaseVerdict.quote(rest.first == UInt8(ascii: "#") ? rest.dropFirst(6) : rest))"
+            let words: ArraySlice<UInt8> = rest.first == UInt8(ascii: "#") ? rest.dropFirst(6) : rest
+            message = String(decoding: words, as: UTF8.self)
+            text = "error \(code), \(DatabaseVerdict.quote(words))"
         }
     }
 }

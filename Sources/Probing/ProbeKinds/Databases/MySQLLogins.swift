@@ -5,6 +5,9 @@ import ProbeRuntime
 /// The server blocks an address after 100 handshakes that break off. So each connection logs in, and waits for the response even after its
 /// probe has timed out. The plugin `connection_control` holds each failed login a second longer than the last one, and a held login takes
 /// one of the server's connections. So only one login is in flight, and logins pause while the server holds them.
+///
+/// MaxScale locks out an address after some refused logins, and forgets them only after a minute without one. So after a lockout, each
+/// refused login is followed by a pause.
 struct MySQLLogins {
     typealias Instant = ContinuousClock.Instant
 
@@ -17,6 +20,8 @@ struct MySQLLogins {
     private var flight: (began: Instant, timeout: Duration)?
     /// How many logins in a row have failed slowly.
     private var slowLogins: Int = 0
+    /// The pause after a refused login. It is zero until a lockout, and again after an accepted login.
+    private var pauseAfterRefusal: Duration = .zero
     private var pausedUntil: Instant?
     /// What the server's latest response means, and when it came. A greeting does not count, because a full server greets too.
     private var latest: (verdict: DatabaseVerdict, at: Instant)?
@@ -45,6 +50,8 @@ struct MySQLLogins {
     private static let pausePerHold: Int = 30
     /// The least time that a login waits for the greeting. A greeting that is already on its way would become a broken handshake.
     private static let shortestWaitForGreeting: Duration = .seconds(5)
+    /// The first and the longest `pauseAfterRefusal`. It doubles with each lockout, because several probers may share an address.
+    private static let pausesAfterRefusal: ClosedRange<Duration> = .seconds(65)...(.seconds(520))
     /// How long a login waits for its response, and how much longer after each slow login.
     private static let waitForResponse: Duration = .seconds(30)
     private static let verdictLifetime: Duration = .seconds(600)
@@ -99,14 +106,24 @@ struct MySQLLogins {
             // The plugin does not hold the logins of a server that accepts them, so this server may hang.
             latest = nil
         }
-        if case .refused(let cause, _) = response { obstacle = cause }
+        switch response {
+        case .accepted: pauseAfterRefusal = .zero
+        case .refused(let cause, _):
+            obstacle = cause
+            pausedUntil = now + pauseAfterRefusal
+        case .lockedOut:
+            obstacle = .missingAccount
+            pauseAfterRefusal = min(max(pauseAfterRefusal * 2, Self.pausesAfterRefusal.lowerBound), Self.pausesAfterRefusal.upperBound)
+            pausedUntil = now + pauseAfterRefusal
+        case .failed, nil: break
+        }
         // The plugin neither holds nor forgets anything for a connection that the server has not greeted.
         guard case .greeted = stage else { return }
         if response == .accepted { obstacle = nil }
         slowLogins = response != .accepted && hold >= Self.shortestHold ? slowLogins + 1 : 0
         guard slowLogins > Self.toleratedSlowLogins else { return }
         // Count no more than the plugin would hold by default, so that a long stall does not cause a far longer pause.
-        pausedUntil = now + min(hold, Self.shortestHold * slowLogins) * Self.pausePerHold
+        pausedUntil = now + max(min(hold, Self.shortestHold * slowLogins) * Self.pausePerHold, pauseAfterRefusal)
     }
 
     /// Records that the server's port is closed. A server that restarts has forgotten the failed logins, so the pause ends.

@@ -81,10 +81,10 @@ public struct MySQLServer: Hashable, Sendable {
     }
 
     private func repeatVerdict(_ run: ProbeRun) {
-        let delay: String = "the server delays logins"
+        let delay: String = "the server delays or limits logins"
         switch withEntry({ $0.logins.lastVerdict(at: .now) }) {
         case .up(let note): run.succeed(note: note.isEmpty ? delay : "\(delay); at the last one: \(note)")
-        case .down(let problem, let detail): run.fail(problem, "\(delay); at the last one: \(detail)")
+        case .down(let problem, let detail, _): run.fail(problem, "\(delay); at the last one: \(detail)")
         case nil: run.giveUp("a MySQL server delays logins, as connection_control does without the account in docs/databases.md")
         }
     }

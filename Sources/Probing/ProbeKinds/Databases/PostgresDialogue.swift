@@ -5,20 +5,21 @@ import ProbeRuntime
 ///
 /// Source: PostgreSQL's manual, "Frontend/Backend Protocol" and "PostgreSQL Error Codes".
 struct PostgresDialogue: DatabaseDialogue {
+    /// Whether the server has responded to the request for TLS, so that its process is not frozen.
+    private(set) var hasResponded: Bool = false
     private var awaitsTLSOffer: Bool
+    private let mayAskAgain: Bool
 
     private static let tlsRequest: [UInt8] = framed([0x04, 0xD2, 0x16, 0x2F])
     /// Protocol 3.0. It names the database that every installation has, because a missing one would be a line in the server's log.
     private static let startup: [UInt8] = framed([0, 3, 0, 0] + "user\0\(Target.Database.user)\0database\0postgres\0\0".utf8)
     private static let terminate: [UInt8] = [UInt8(ascii: "X")] + framed([])
-    /// The server's functions that report the connection limit of one role or one database. Unlike the message, they are not translated.
-    private static let ownLimits: [String] = ["InitializeSessionUserId", "CheckMyDatabase"]
-    /// How PgBouncer and Pgpool say that they have no server. Their codes are generic.
-    private static let withoutBackend: [String] = [
-        "server login has been failing", "pgbouncer cannot connect to server", "all backend nodes are down",
-    ]
 
-    init(asksForTLS: Bool) { awaitsTLSOffer = asksForTLS }
+    /// - Parameter mayAskAgain: whether the dialogue may end with `DatabaseStep.askAgain`.
+    init(asksForTLS: Bool, mayAskAgain: Bool = false) {
+        awaitsTLSOffer = asksForTLS
+        self.mayAskAgain = mayAskAgain
+    }
 
     func connected() -> DatabaseStep { .send(awaitsTLSOffer ? Self.tlsRequest : Self.startup) }
 
@@ -30,6 +31,7 @@ struct PostgresDialogue: DatabaseDialogue {
             // The offer is a single byte. With more, this is another server's greeting, such as `SSH-2.0`.
             guard input.count == 1, type == "S" || type == "N" else { return Self.foreign(input) }
             awaitsTLSOffer = false
+            hasResponded = true
             input = []
             return type == "S" ? .startTLS() : .send(Self.startup)
         }
@@ -46,39 +48,31 @@ struct PostgresDialogue: DatabaseDialogue {
         switch type {
         case "R" where !body.elementsEqual([0, 0, 0, 0]): return .leave
         case "Z": return .finish(.up(), goodbye: Self.terminate)
-        case "E": return .finish(Self.verdict(onError: body))
+        case "E": return step(onError: body)
         // A server that trusts the prober can still turn out to be full.
         default: return .wait
         }
     }
 
-    private static func verdict(onError body: ArraySlice<UInt8>) -> DatabaseVerdict {
+    private func step(onError body: ArraySlice<UInt8>) -> DatabaseStep {
         let fields: [ArraySlice<UInt8>] = body.split(separator: 0)
         func field(_ type: Unicode.Scalar) -> ArraySlice<UInt8> { fields.first { $0.first == UInt8(ascii: type) }?.dropFirst() ?? [] }
         func text(_ type: Unicode.Scalar) -> String { String(decoding: field(type), as: UTF8.self) }
-        let quote: String = DatabaseVerdict.quote(field("M"))
-        // PgBouncer has a pool for each user, so a cause that names the probes' user says nothing about other clients.
-        for type: Unicode.Scalar in ["M", "D"] where !text(type).contains(Target.Database.user) {
-            guard withoutBackend.contains(where: { text(type).contains($0) }) else { continue }
-            return .down(DatabaseProblem.lacksBackend, detail: DatabaseVerdict.quote(field(type)))
+        func meaning(of type: Unicode.Scalar) -> DatabaseError.Meaning? {
+            DatabaseError(database: .postgres, code: text("C"), message: text(type), routine: text("R")).meaning
         }
-        if let problem = problem(code: text("C"), message: text("M"), routine: text("R")) { return .down(problem, detail: quote) }
-        return .up(note: "the server refuses only this prober: \(quote); see docs/databases.md")
-    }
-
-    /// Nil for an error that says nothing about other clients.
-    private static func problem(code: String, message: String, routine: String) -> TargetProblem? {
-        switch code {
-        // Only the message tells these states apart, and it may be in another language.
-        case "57P03" where message.contains("shutting down"), "57P01": DatabaseProblem.stops
-        case "57P03" where ["starting up", "recovery", "not yet"].contains(where: { message.contains($0) }): DatabaseProblem.starts
-        case "57P03": DatabaseProblem.refusesAll
-        case "53300": ownLimits.contains(routine) ? nil : DatabaseProblem.isFull
-        // PgBouncer has one code for all its errors.
-        case "08P01" where message.contains("max_client_conn"): DatabaseProblem.isFull
-        // The classes "insufficient resources" and "system error".
-        case _ where code.hasPrefix("53") || code.hasPrefix("58"): DatabaseProblem.fails
-        default: nil
+        // Pgpool gives the cause in the detail, and not in the message.
+        let isInDetail: Bool = meaning(of: "D") == .everyClient(DatabaseProblem.lacksBackend)
+        let cause: Unicode.Scalar = isInDetail ? "D" : "M"
+        let quote: String = DatabaseVerdict.quote(field(cause))
+        switch meaning(of: cause) {
+        case .everyClient(let problem): return .finish(.down(problem, detail: quote))
+        case .ownPool:
+            let detail: String = "the pooler has no server, perhaps only for this probe: \(quote); see docs/databases.md"
+            return .finish(.down(DatabaseProblem.lacksBackend, detail: detail, doubt: .ownPool))
+        case .perhapsPassedOn where mayAskAgain: return .askAgain
+        case .onlyProber, .lockout, .perhapsPassedOn, nil:
+            return .finish(.up(note: "the server refuses only this prober: \(quote); see docs/databases.md"))
         }
     }
 

@@ -2,11 +2,6 @@ import ClusterHealth
 
 /// Sends `PING` to Redis or Valkey, and reads the first line of the response.
 struct RedisDialogue: DatabaseDialogue {
-    /// The beginnings of the errors that all clients get.
-    private static let problems: KeyValuePairs<String, TargetProblem> = [
-        "-LOADING": DatabaseProblem.starts, "-BUSY": DatabaseProblem.isBusy, "-MASTERDOWN": DatabaseProblem.lacksMaster,
-        "-ERR max number of clients": DatabaseProblem.isFull, "-MISCONF": DatabaseProblem.cannotSave,
-    ]
     /// How much of a line decides. The error of the protected mode has more than 1,000 bytes.
     private static let decisiveBytes: Int = 128
 
@@ -23,7 +18,9 @@ struct RedisDialogue: DatabaseDialogue {
         if line.elementsEqual("+PONG".utf8) || line.starts(with: "-NOAUTH".utf8) { return .finish(.up()) }
         let quote: String = DatabaseVerdict.quote(line)
         guard type == "-" else { return .finish(.down(TargetProblem(reason: "no Redis"), detail: "got \(quote)")) }
-        let problem: TargetProblem? = Self.problems.first { line.starts(with: $0.key.utf8) }?.value
-        return .finish(problem.map { .down($0, detail: quote) } ?? .up(note: "the server responds with \(quote)"))
+        let text: String = String(decoding: line, as: UTF8.self)
+        let error = DatabaseError(database: .redis, code: String(text.prefix { $0 != " " }), message: text)
+        guard case .everyClient(let problem) = error.meaning else { return .finish(.up(note: "the server responds with \(quote)")) }
+        return .finish(.down(problem, detail: quote))
     }
 }
