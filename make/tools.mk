@@ -83,7 +83,8 @@ $(LOGGING_SERVERS):
 	Tests/Support/unpack-debian-packages.sh .build-logging-servers bookworm openssh-server libwrap0 postgresql-15 libpq5 libicu72 libxml2 \
 		libldap-2.5-0 libsasl2-2 haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1 postgresql-client-15 libreadline8
 
-DATABASES := .build-databases/usr/sbin/mariadbd .build-mysql/bin/mysqld .build-poolers/usr/sbin/pgpool
+STREAM_PROXY := .build-stream-proxy/usr/sbin/nginx
+DATABASES := .build-databases/usr/sbin/mariadbd .build-mysql/bin/mysqld .build-poolers/usr/sbin/pgpool $(STREAM_PROXY)
 
 .build-databases/usr/sbin/mariadbd:
 	Tests/Support/unpack-debian-packages.sh .build-databases bookworm mariadb-server-core mariadb-server mariadb-client-core \
@@ -92,6 +93,9 @@ DATABASES := .build-databases/usr/sbin/mariadbd .build-mysql/bin/mysqld .build-p
 .build-poolers/usr/sbin/pgpool:
 	Tests/Support/unpack-debian-packages.sh .build-poolers bookworm pgbouncer libevent-2.1-7 pgpool2 libpgpool2 libmemcached11 libhashkit2 \
 		libpq5 libldap-2.5-0 libsasl2-2
+
+$(STREAM_PROXY):
+	Tests/Support/unpack-debian-packages.sh .build-stream-proxy bookworm nginx libnginx-mod-stream
 
 .build-mysql/bin/mysqld:
 	micromamba create --yes --quiet --prefix $(abspath .build-mysql) --channel conda-forge mysql-server=9.6 mysql-client=9.6

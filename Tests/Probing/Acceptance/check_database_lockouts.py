@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from multiprocessing import RawValue
 
 import pytest
-from database_servers import HAProxy, MariaDB, MySQL, Site
+from database_servers import HAProxy, MariaDB, MySQL, Nginx, Site
 from network import Host, ip
 from programs import Cluster, eventually, samples
 from sites import IFF_TUN_WITHOUT_HEADER, TUNSETIFF, Links, carry, fork
@@ -97,8 +97,31 @@ def test_no_way_to_probe_blocks_the_address(kind, site, cleanup, tmp_path, binar
     assert_unharmed("without the account", server)
 
 
+@pytest.mark.parametrize("is_dropped", [False, True], ids=["kept", "dropped"])
+def test_a_freeze_behind_nginx_blocks_nobody(is_dropped, site, cleanup, tmp_path, binary):
+    """The limit of errors is lower than usual, so that a shorter freeze is enough."""
+    server = MariaDB(site, "--max-connect-errors=20").wait().create_account()
+    proxy = Nginx(site, server=server).wait()
+    cluster = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": (proxy.address, "mysql_ping")}))
+    cluster.wait_for({"db": "up"})
+    server.process.send_signal(signal.SIGSTOP)
+    assert cluster.wait_for({"db": "down"})["db"]["reason"] == "hangs after connecting"
+    time.sleep(90)
+    if is_dropped:
+        waiting = site.run("ss", "-Htn", "state", "established", "dst", proxy.address).splitlines()
+        ports = [line.split()[-2].split(":")[1] for line in waiting]
+        assert ports
+        site.run("nft", "add table ip lossy; add chain ip lossy input { type filter hook input priority 0; }; "
+                        f"add rule ip lossy input tcp dport {{ {', '.join(ports)} }} drop")
+    server.process.send_signal(signal.SIGCONT)
+    cluster.wait_for({"db": "up"})
+    counters = server.counters()
+    print(counters)
+    assert counters["COUNT_HOST_BLOCKED_ERRORS"] == 0
+
+
 def test_a_long_freeze_blocks_nobody(site, cleanup, tmp_path, binary):
-    """The probers connect to a frozen server only every 5 s, so its limit of errors is lower than usual."""
+    """The probers seldom connect to a frozen server, so its limit of errors is lower than usual."""
     flags = ["--max-connections=500", "--max-connect-errors=10"]
     frozen = {"mariadb": MariaDB(site, *flags).wait().create_account(), "mysql": MySQL(site, *flags).wait().create_account(),
               "proxied": MariaDB(site, *flags).wait()}

@@ -15,6 +15,7 @@ from network import Host, Network
 from programs import ROOT, eventually, start
 
 DEBIAN, MYSQL, POOLERS = ROOT / ".build-databases", ROOT / ".build-mysql", ROOT / ".build-poolers"
+NGINX = ROOT / ".build-stream-proxy"
 MANUAL = (ROOT / "docs/databases.md").read_text() + (ROOT / "docs/runbooks.md").read_text()
 # Initialising MySQL takes longer than most tests, so they all copy one data directory.
 TEMPLATES = tempfile.TemporaryDirectory()
@@ -310,3 +311,16 @@ class HAProxy(Server):
 
     def counters(self):
         return self.server.counters()
+
+
+class Nginx(HAProxy):
+    """Unlike HAProxy, it closes its connection to the server in order when the client resets."""
+
+    def prepare(self, server):
+        self.server, self.module = server, server.module
+        self.data.write_text(
+            f"load_module {NGINX}/usr/lib/nginx/modules/ngx_stream_module.so; daemon off; master_process off; pid {self.data}.pid; "
+            f"events {{}} stream {{ server {{ listen {self.address}; proxy_pass {server.address}; }} }}")
+
+    def command(self):
+        return [NGINX / "usr/sbin/nginx", "-c", self.data, "-e", "stderr"]

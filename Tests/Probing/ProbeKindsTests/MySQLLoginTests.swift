@@ -221,6 +221,38 @@ struct MySQLLoginTests {
         #expect(logins.plan(timeout: .seconds(5), at: now + .seconds(7)) == .knock)
     }
 
+    /// The seconds at which a prober opens a connection to a server that accepts it, and never greets.
+    private func connectionsToFrozenServer(_ logins: inout MySQLLogins, seconds: Range<Int>, start: ContinuousClock.Instant) -> [Int] {
+        seconds.filter { second in
+            let now = start + .seconds(second)
+            if logins.stage == .connected, logins.timeLeft(at: now) <= .zero { logins.ended(with: nil, after: .zero, at: now) }
+            guard second.isMultiple(of: 5), logins.plan(timeout: .seconds(5), at: now) == .logIn else { return false }
+            logins.connected()
+            return true
+        }
+    }
+
+    @Test func `a connection waits ever longer for a frozen server's greeting, and briefly again after the thaw`() {
+        var logins = MySQLLogins()
+        let start = ContinuousClock.now
+        #expect(connectionsToFrozenServer(&logins, seconds: 0..<1_000, start: start) == [0, 5, 15, 35, 75, 155, 315, 615, 915])
+        logins.greeted(at: start + .seconds(1_000))
+        logins.ended(with: .accepted, after: .zero, at: start + .seconds(1_000))
+        #expect(logins.isBlank)
+        #expect(connectionsToFrozenServer(&logins, seconds: 1_005..<1_025, start: start) == [1_005, 1_010, 1_020])
+    }
+
+    @Test func `connections that a proxy closes at once do not lengthen the wait for the greeting`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        for _ in 0..<10 {
+            #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+            logins.connected()
+            #expect(logins.timeLeft(at: now) == .seconds(5))
+            logins.ended(with: nil, after: .zero, at: now)
+        }
+    }
+
     /// MaxScale locks an address out at ten refused logins, and forgets them after a minute without one.
     @Test(arguments: [1, 3, 7]) func `probers without the account soon stop locking their shared address out`(count: Int) {
         var probers = [MySQLLogins](repeating: MySQLLogins(), count: count)

@@ -50,6 +50,7 @@ final class MySQLLogin {
             }
             // A frozen server would greet a closed connection when it thaws, and count an error. It skips one that is reset.
             connection.awaitsLastBytes = false
+            connection.detectLossWhileIdle()
             current.onFirstSend = { [self] in
                 connection.awaitsLastBytes = true
                 server.withEntry { $0.logins.greeted(at: .now) }

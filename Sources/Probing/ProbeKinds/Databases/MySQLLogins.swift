@@ -6,6 +6,9 @@ import ProbeRuntime
 /// probe has timed out. The plugin `connection_control` holds each failed login a second longer than the last one, and a held login takes
 /// one of the server's connections. So only one login is in flight, and logins pause while the server holds them.
 ///
+/// A proxy may turn each connection that is given up before the greeting into a broken handshake, which a frozen server counts when it
+/// thaws. So a connection waits for the greeting ever longer. It is still replaced, because the network may have dropped it.
+///
 /// MaxScale locks out an address after some refused logins, and forgets them only after a minute without one. So after a lockout, each
 /// refused login is followed by a pause.
 struct MySQLLogins {
@@ -20,6 +23,8 @@ struct MySQLLogins {
     private var flight: (began: Instant, timeout: Duration)?
     /// How many logins in a row have failed slowly.
     private var slowLogins: Int = 0
+    /// How many logins in a row have waited for the greeting in vain.
+    private var ungreetedLogins: Int = 0
     /// The pause after a refused login. It is zero until a lockout, and again after an accepted login.
     private var pauseAfterRefusal: Duration = .zero
     private var pausedUntil: Instant?
@@ -50,6 +55,7 @@ struct MySQLLogins {
     private static let pausePerHold: Int = 30
     /// The least time that a login waits for the greeting. A greeting that is already on its way would become a broken handshake.
     private static let shortestWaitForGreeting: Duration = .seconds(5)
+    private static let longestWaitForGreeting: Duration = .seconds(300)
     /// The first and the longest `pauseAfterRefusal`. It doubles with each lockout, because several probers may share an address.
     private static let pausesAfterRefusal: ClosedRange<Duration> = .seconds(65)...(.seconds(520))
     /// How long a login waits for its response, and how much longer after each slow login.
@@ -84,13 +90,18 @@ struct MySQLLogins {
 
     mutating func greeted(at now: Instant) {
         stage = .greeted(at: now)
+        ungreetedLogins = 0
         if obstacle == .blocked { obstacle = nil }
     }
 
     /// How much longer the login in flight may wait. It needs a limit, because the server may be gone without having closed the connection.
     func timeLeft(at now: Instant) -> Duration {
         if case .greeted(let time) = stage { return time + Self.waitForResponse * (slowLogins + 1) - now }
-        return flight.map { $0.began + $0.timeout - now } ?? .zero
+        return flight.map { $0.began + max($0.timeout, stage == .connected ? waitForGreeting : .zero) - now } ?? .zero
+    }
+
+    private var waitForGreeting: Duration {
+        min(Self.shortestWaitForGreeting * (1 << min(ungreetedLogins, 8)), Self.longestWaitForGreeting)
     }
 
     /// Records the end of the login in flight.
@@ -99,6 +110,8 @@ struct MySQLLogins {
     ///   - response: nil if the server has not responded.
     ///   - hold: how long ago the probe sent its last message, or zero if it has sent none.
     mutating func ended(with response: MySQLDialogue.Response?, after hold: Duration, at now: Instant) {
+        let hasWaitedInVain: Bool = stage == .connected && response == nil && timeLeft(at: now) <= .zero
+        if hasWaitedInVain { ungreetedLogins += 1 } else if response != nil { ungreetedLogins = 0 }
         flight = nil
         if let response {
             latest = (response.verdict, now)
@@ -127,7 +140,10 @@ struct MySQLLogins {
     }
 
     /// Records that the server's port is closed. A server that restarts has forgotten the failed logins, so the pause ends.
-    mutating func foundClosed() { pausedUntil = nil }
+    mutating func foundClosed() {
+        pausedUntil = nil
+        ungreetedLogins = 0
+    }
 
     /// The verdict for a probe that has reached the server, but has no response of its own. Nil without a recent response.
     mutating func lastVerdict(at now: Instant) -> DatabaseVerdict? {

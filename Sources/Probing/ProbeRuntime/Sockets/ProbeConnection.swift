@@ -85,6 +85,14 @@ public final class ProbeConnection {
         scheduleIfNeeded()
     }
 
+    /// Turns on TCP keep-alives for a long wait. A server's machine that has restarted or is gone then ends the connection within 20 s.
+    public func detectLossWhileIdle() {
+        socket.setOption(Int(SOL_SOCKET), SO_KEEPALIVE, to: 1)
+        socket.setOption(IPPROTO_TCP, TCP_KEEPIDLE, to: 5)
+        socket.setOption(IPPROTO_TCP, TCP_KEEPINTVL, to: 5)
+        socket.setOption(IPPROTO_TCP, TCP_KEEPCNT, to: 3)
+    }
+
     public func pause() { isPaused = true }
 
     public func resume() {
