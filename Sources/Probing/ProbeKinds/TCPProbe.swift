@@ -60,7 +60,7 @@ public struct TCPProbe: ConfigurableKind {
         guard let target = run.parsedAddress(Self.endpoint), let port = target.port else { return }
         run.resolve(target, choice) { [self] addresses in
             // MySQL blocks an address after 100 connections without a login.
-            if port == Target.Database.mysql.defaultPort, onlyConnects {
+            if onlyConnects, Self.mayBeMySQL(run, port: port) {
                 return run.knock(at: addresses, port: port, source: source) { run.succeed() }
             }
             run.connect(to: addresses, port: port, source: source) { [self] connection in
@@ -69,6 +69,10 @@ public struct TCPProbe: ConfigurableKind {
                 connection.startTLS(tls, serverName: name) { _ in self.converse(run, connection, serverName: name) }
             }
         }
+    }
+
+    private static func mayBeMySQL(_ run: ProbeRun, port: UInt16) -> Bool {
+        port == Target.Database.mysql.defaultPort || MySQLDialogue.isSpoken(byServerThatSends: run.withLessons { $0.greeting.bytes })
     }
 
     private func converse(_ run: ProbeRun, _ connection: ProbeConnection, serverName: String) {

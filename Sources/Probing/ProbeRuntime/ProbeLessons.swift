@@ -13,6 +13,7 @@ public struct ProbeLessons: Sendable {
     /// Whether the server's connections can safely end with a reset; nil until `SocketCloser` has tested that, and again after a failed
     /// probe.
     var closing: SocketCloser.Lesson?
+    public internal(set) var greeting: ServerGreeting = ServerGreeting()
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
     /// The most recently probed address comes last.

@@ -97,6 +97,19 @@ def test_no_way_to_probe_blocks_the_address(kind, site, cleanup, tmp_path, binar
     assert_unharmed("without the account", server)
 
 
+def test_a_tcp_probe_of_another_port_blocks_nobody(site, cleanup, tmp_path, binary):
+    direct = {"mariadb": MariaDB(site).wait(), "mysql": MySQL(site).wait(), "proxied": MariaDB(site).wait()}
+    servers = direct | {"proxied": Nginx(site, server=direct["proxied"]).wait()}
+    targets = {name: (server.address, "tcp_connect") for name, server in servers.items()}
+    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, targets, **QUICK), names="a")
+    node.wait_for(dict.fromkeys(targets, "up"))
+    wait_for_probes(node, 130 * len(targets))
+    for name, server in direct.items():
+        assert_unharmed(name, server)
+    direct["mariadb"].stop()
+    assert node.wait_for(dict.fromkeys(targets, "up") | {"mariadb": "down"})["mariadb"]["reason"] == "refused"
+
+
 @pytest.mark.parametrize("is_dropped", [False, True], ids=["kept", "dropped"])
 def test_a_freeze_behind_nginx_blocks_nobody(is_dropped, site, cleanup, tmp_path, binary):
     """The limit of errors is lower than usual, so that a shorter freeze is enough."""

@@ -132,6 +132,17 @@ struct DatabaseDialogueTests {
         #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: false, mayAskAgain: true), [response])) == expected)
     }
 
+    @Test func `only MySQL's first packet passes for its protocol`() {
+        for bytes in [ServerBytes.greeting(), ServerBytes.mySQLError(1130, number: 0)] {
+            #expect(MySQLDialogue.isSpoken(byServerThatSends: bytes))
+        }
+        let http2: [UInt8] = [0, 0, 18, 4, 0, 0, 0, 0]
+        let telnet: [UInt8] = [0xFF, 0xFD, 0x18, 0xFF, 0xFF, 0x20]
+        for bytes in [[], [74, 0, 0, 0], Array("SSH-2.0-".utf8), Array("220 \n".utf8), http2, telnet] {
+            #expect(!MySQLDialogue.isSpoken(byServerThatSends: bytes))
+        }
+    }
+
     @Test func `a PostgreSQL that trusts the prober gets a goodbye`() {
         let response = ServerBytes.trust + ServerBytes.postgres("S", "a\0b\0") + ServerBytes.postgres("Z", "I")
         #expect(steps(of: PostgresDialogue(asksForTLS: false), [response]).last == .finish(.up(), goodbye: [88, 0, 0, 0, 4]))

@@ -51,6 +51,12 @@ struct MySQLDialogue: DatabaseDialogue {
 
     init(mayUseTLS: Bool) { self.mayUseTLS = mayUseTLS }
 
+    /// Whether a server that begins with these bytes speaks MySQL's protocol: a first packet of a plausible length, with a greeting or an
+    /// error.
+    static func isSpoken(byServerThatSends bytes: [UInt8]) -> Bool {
+        bytes.count > 4 && (8..<1_024).contains(number(bytes.prefix(3))) && bytes[3] == 0 && [10, 0xFF].contains(bytes[4])
+    }
+
     func connected() -> DatabaseStep { .wait }
 
     mutating func secured() -> [UInt8] { loginPacket() }

@@ -13,6 +13,7 @@ extension ProbeRequest {
             $0.lastWinners = learned.lastWinners
             $0.survey = learned.survey
             $0.databases = learned.databases
+            $0.greeting = learned.greeting
         }
     }
 

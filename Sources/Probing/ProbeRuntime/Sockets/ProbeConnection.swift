@@ -283,6 +283,7 @@ public final class ProbeConnection {
             let count: Int = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
             run.traffic.receivedBytes += max(0, count)
             isDrained = count == 0
+            if writes == 0, count > 0 { run.withLessons { $0.greeting.heard(run.worker.scratch[..<count]) } }
         }
         let usedTLS: Bool = !layers.isEmpty
         onData = nil
@@ -301,6 +302,11 @@ public final class ProbeConnection {
             return isDrained ? .orderly : .orderlyAfterServer(server, usedTLS: usedTLS)
         }
         guard writes == 0, run.traffic.receivedBytes == 0 else { return .orderly }
+        return run.worker.closer.listening(for: run.request, before: mannerOfUnusedConnection(to: server))
+    }
+
+    private func mannerOfUnusedConnection(to server: LocalPorts.Server) -> SocketCloser.Manner {
+        let environment: ProbeEnvironment = run.worker.environment
         if environment.resets.isOn { return run.worker.closer.mannerOfUnusedConnection(of: run.request, mayReset: true) }
         let demand: LocalPorts.Demand = isDrained ? .low : environment.ports.countClose(to: server, at: run.loop.now)
         return demand == .low ? .orderly : run.worker.closer.mannerOfUnusedConnection(of: run.request, mayReset: demand == .crowded)

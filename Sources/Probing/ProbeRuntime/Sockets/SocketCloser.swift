@@ -32,6 +32,8 @@ final class SocketCloser {
         /// An orderly close that also tests whether the server closes without sending anything. If so, the request's later probes may
         /// reset.
         case trial(ProbeRequest)
+        /// Waits briefly for the server's greeting, and then closes in the other manner.
+        indirect case afterGreeting(ProbeRequest, then: Manner)
     }
 
     /// How a server reacted when a probe closed an unused connection (see `Manner.trial`).
@@ -49,6 +51,7 @@ final class SocketCloser {
     /// is known to wait for the client (see `ClosingHabits`).
     private static let waitForSlowServer: Int64 = MonotonicClock.second
     private static let longestTrial: Int64 = MonotonicClock.second
+    private static let waitForGreeting: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
     init(_ loop: IOLoop, budget: SocketBudget, ports: LocalPorts) {
@@ -63,6 +66,16 @@ final class SocketCloser {
             return lesson.isQuiet && mayReset ? .reset : .orderly
         }
         return budget.isPlentiful ? .trial(request) : .orderly
+    }
+
+    /// Adds to the manner of an unused connection what `ServerGreeting` needs to hear the server.
+    func listening(for request: ProbeRequest, before manner: Manner) -> Manner {
+        guard budget.isPlentiful else { return manner }
+        switch (request.lessons.withLock { $0.greeting.takeTurn() }, manner) {
+        case (.beforeClosing, _): return .afterGreeting(request, then: manner)
+        case (.afterClosing, .orderly): return .trial(request)
+        case (.afterClosing, _), (nil, _): return manner
+        }
     }
 
     func close(_ descriptor: Int32, _ manner: Manner) {
@@ -83,6 +96,11 @@ final class SocketCloser {
         case .resetAfterServer:
             return hold(descriptor, for: SocketCloser.waitForServer) { [self] in drainAndClose(descriptor, .reset) }
         case .trial(let request): return beginTrial(descriptor, for: request)
+        case .afterGreeting(let request, let next):
+            return awaitBytes(on: descriptor, of: request, for: SocketCloser.waitForGreeting) { [self] _ in
+                // A trial must find the greeting unread.
+                if case .trial = next { close(descriptor, next) } else { drainAndClose(descriptor, next) }
+            }
         }
         loop.close(descriptor)
         budget.giveBack()
@@ -136,18 +154,28 @@ final class SocketCloser {
     /// Closes the sending side, and records whether the server then closes without sending anything. The server sees the same packets as
     /// after a normal `close`: a FIN, and a reset if it sends a greeting, because the greeting stays unread.
     private func beginTrial(_ descriptor: Int32, for request: ProbeRequest) {
-        func end() {
-            var byte: UInt8 = 0
-            let isQuiet: Bool = unsafe recv(descriptor, &byte, 1, Int32(MSG_PEEK)) == 0
-            let lesson: Lesson = Lesson(isQuiet: isQuiet, until: loop.now + SocketCloser.betweenTrials)
+        shutdown(descriptor, Int32(SHUT_WR))
+        awaitBytes(on: descriptor, of: request, for: SocketCloser.longestTrial) { [self] hasClosed in
+            let lesson: Lesson = Lesson(isQuiet: hasClosed, until: loop.now + SocketCloser.betweenTrials)
             request.lessons.withLock { $0.closing = lesson }
-            loop.cancel(waiting.removeValue(forKey: descriptor))
             close(descriptor, .orderly)
         }
-        shutdown(descriptor, Int32(SHUT_WR))
+    }
+
+    /// Waits until the server sends or closes, and records what it has sent as its greeting. The bytes stay unread.
+    ///
+    /// - Parameter then: learns whether the server has closed without sending anything.
+    private func awaitBytes(on descriptor: Int32, of request: ProbeRequest, for nanoseconds: Int64, then: @escaping (Bool) -> Void) {
+        func end() {
+            var bytes: [UInt8] = [UInt8](repeating: 0, count: ServerGreeting.keptBytes)
+            let count: Int = unsafe recv(descriptor, &bytes, ServerGreeting.keptBytes, Int32(MSG_PEEK))
+            request.lessons.withLock { $0.greeting.heard(bytes.prefix(max(0, count))) }
+            loop.cancel(waiting.removeValue(forKey: descriptor))
+            then(count == 0)
+        }
         do {
             try loop.watch(descriptor, for: .read) { _ in end() }
-            waiting[descriptor] = loop.schedule(at: loop.now + SocketCloser.longestTrial, end)
+            waiting[descriptor] = loop.schedule(at: loop.now + nanoseconds, end)
         } catch {
             end()
         }
