@@ -20,7 +20,7 @@ public final class OptionFile {
     var sectionsLeft = 100_000
     private let directory: String?
     private var contents: [String: Result<[UInt8], ListProblem>] = [:]
-    private var bytesLeft = maximumReferencedBytes
+    private var referencedBytes: Int = 0
 
     /// The size limit of the file, which also applies with its YAML aliases expanded.
     public static let maximumBytes = 4 << 20
@@ -61,9 +61,9 @@ public final class OptionFile {
     func content(of name: String) throws(ListProblem) -> [UInt8] {
         let path = directory.map { name.hasPrefix("/") ? name : "\($0)/\(name)" } ?? name
         if let known = contents[path] { return try known.get() }
-        let result = Result { () throws(ListProblem) in try read(path, limit: bytesLeft) }
+        let result = Result { () throws(ListProblem) in try read(path, limit: Self.maximumReferencedBytes, used: referencedBytes) }
         contents[path] = result
-        bytesLeft -= try result.get().count
+        referencedBytes += try result.get().count
         return try result.get()
     }
 
@@ -81,10 +81,10 @@ public final class OptionFile {
     /// Adds a file to `stamps` that the caller is about to read.
     public func depend(on path: String) { stamps.append(FileStamp(path: path)) }
 
-    private func read(_ path: String, limit: Int) throws(ListProblem) -> [UInt8] {
+    private func read(_ path: String, limit: Int, used: Int = 0) throws(ListProblem) -> [UInt8] {
         depend(on: path)
         do {
-            return try ListFile.bytes(path, maximumBytes: limit)
+            return try ListFile.bytes(path, maximumBytes: limit, usedBytes: used)
         } catch {
             // Drop the advice after the semicolon, because it is about target files.
             throw ListProblem(text: String(error.text.prefix { $0 != ";" }))

@@ -13,7 +13,10 @@ public struct BuiltInModule: Sendable {
     public static let tcp = BuiltInModule("tcp_connect", .tcp)
     static let http = BuiltInModule("http_2xx", .http)
     static let icmp = BuiltInModule("icmp", .icmp)
-    public static let names: String = "tcp_connect, http_2xx, icmp, ssh_banner, tls_connect, postgres_ping, mysql_ping, redis_ping"
+    public static let allNames: [String] = [
+        "tcp_connect", "http_2xx", "icmp", "ssh_banner", "tls_connect", "postgres_ping", "mysql_ping", "redis_ping",
+    ]
+    public static let names: String = allNames.joined(separator: ", ")
     static let exactNames: Set<String> = Set(["tcp", "tcp_connect", "http", "http_2xx", "https", "https_2xx", "icmp", "ping"])
         .union(defaultPorts.keys)
     private static let defaultPorts: [String: UInt16] = Dictionary(

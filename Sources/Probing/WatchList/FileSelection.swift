@@ -3,7 +3,7 @@ import DocumentFiles
 /// The files that one value of `--watch.file` names: `PATTERN`, or `MODULE=PATTERN`.
 struct FileSelection {
     /// The matching files in ascending order.
-    let paths: [String]
+    private(set) var paths: [String]
     /// The default module, for the groups that name none.
     let module: String?
     /// The value without `MODULE=`.
@@ -22,5 +22,15 @@ struct FileSelection {
         pattern = String(value[name.endIndex...].dropFirst())
         paths = FilePattern.matches(pattern)
         module = String(name)
+    }
+
+    /// Adds those of the pattern's former files that may still exist. A search skips a directory that it cannot read, and would so remove
+    /// the targets in it. If the pattern has no file left, `ListMerger.isMissing` reports that instead.
+    func keeping(_ former: [String]) -> FileSelection {
+        guard !paths.isEmpty, former != paths else { return self }
+        let found: Set<String> = Set(paths)
+        var kept: FileSelection = self
+        kept.paths += former.filter { !found.contains($0) && !FilePattern.isGone($0) }
+        return kept
     }
 }

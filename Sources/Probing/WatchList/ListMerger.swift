@@ -11,42 +11,42 @@ struct ListMerger {
     /// Targets that repeat an earlier target's address with another module. They get names such as `db1#icmp`, and are added last, so that
     /// a generated name never displaces a target that already has that name.
     private var further: [ListedTarget] = []
-    private var moduleNames: Set<String> = []
+    private var modulePlaces: [String: Remark.Place] = [:]
     private var content: ContentDigest = ContentDigest()
     private var hasTemplate: Bool = false
-    private var bytesLeft = ListFile.maximumBytes
     private var entriesLeft = GroupReader.maximumEntries
 
     /// Reports a path or pattern that matches no file. A missing path is an error and removes no targets, because an editor may be about to
-    /// write the file again. A pattern normally gets only a warning, because its files come and go.
+    /// write the file again. So is a pattern that has had files, because their directory may be unmounted. Other patterns get a warning.
     ///
     /// - Parameters:
     ///   - denial: why this process may not look for the files, if it may not.
     ///   - isOnlyHope: whether the other patterns have no file either.
-    mutating func isMissing(_ pattern: String, denial: String?, isOnlyHope: Bool) {
+    mutating func isMissing(_ pattern: String, denial: String?, isOnlyHope: Bool, hasHadFiles: Bool) {
         let shown: Remark.Place = Remark.Place(Redaction.invalidValue(pattern))
         if isOnlyHope || !pattern.contains(where: "*?[".contains) {
             let absence: String =
                 "no file has this name. If the cluster has targets, write them to it with 'quorum-exporter watch export --output FILE'. "
                 + "Otherwise write groups of targets, or [] for an empty list"
             errors.add(.finding, shown, denial ?? absence)
+        } else if hasHadFiles {
+            let absence: String = "no file has this name any more. If its targets should go, leave a file that holds []"
+            errors.add(.finding, shown, denial ?? absence)
         } else {
             warnings.add(.advice, shown, denial ?? "no file has this name")
         }
     }
 
-    mutating func read(_ path: String, _ context: ListContext, unusableChecks: (Target) -> [String]) {
+    mutating func read(_ path: String, from snapshot: FileSnapshot, _ context: ListContext, unusableChecks: (Target) -> [String]) {
         guard entriesLeft >= 0 else { return }
         var notes = FileNotes(path: path)
         do throws(ListProblem) {
-            let bytes = try ListFile.read(path, maximumBytes: bytesLeft)
-            bytesLeft -= bytes.count
-            let root: DocumentNode = try self.root(bytes, path, &notes)
+            let root: DocumentNode = try self.root(snapshot.text(of: path), path, &notes)
             content.add(file: root, defaultModule: context.defaultModule)
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
-            moduleNames.formUnion(reader.targets.lazy.map(\.module))
+            modulePlaces.merge(reader.targets.lazy.map { ($0.module, $0.place) }) { first, _ in first }
             errors.add(reader.notes.errors)
             for listed in reader.targets where listed.target.hasChecks && reader.notes.errors.isEmpty {
                 for text in unusableChecks(listed.target) {
@@ -119,6 +119,6 @@ struct ListMerger {
         return LoadedTargets(
             list: masked ?? written, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
             locations: locations, unmasked: masked == nil ? nil : written, isTemplate: hasTemplate && known.isEmpty,
-            moduleNames: moduleNames, content: content.value, files: files)
+            modulePlaces: modulePlaces, content: content.value, files: files)
     }
 }

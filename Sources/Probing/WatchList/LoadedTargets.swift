@@ -19,8 +19,8 @@ public struct LoadedTargets: Equatable, Sendable {
     let unmasked: TargetList?
     /// Whether the list is empty because a file is the template of `init`.
     let isTemplate: Bool
-    /// The names of the targets' modules, as the files write them.
-    let moduleNames: Set<String>
+    /// The names of the targets' modules, as the files write them, each with the position of its first target.
+    public let modulePlaces: [String: Remark.Place]
     /// The digest of the files' content (`ContentDigest.value`).
     let content: [UInt8]
     let files: WatchFiles
@@ -45,7 +45,7 @@ public struct LoadedTargets: Equatable, Sendable {
     /// built-in module, all modules are taken from the module file, as in old stores. Otherwise the guess is that there was no module file.
     /// Returns nil if the files have changed meanwhile, or are invalid with those modules.
     func likeliestFormerList() -> ListDigest? {
-        let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
+        let modules: ListModules = modulePlaces.keys.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
         let other: WatchFiles = WatchFiles(patterns: files.patterns, modules: modules)
         guard case .success(let former) = Result(catching: { try other.read() }) else { return nil }
         return former.content == content ? (former.unmasked ?? former.list).digest : nil

@@ -15,13 +15,15 @@ public struct WatchFiles: Equatable, Sendable {
     /// `MODULE=` before one gives its files a default module.
     public let patterns: [String]
     public let modules: ListModules
+    private let matched: MatchedFiles
 
     /// How the file that `init` writes begins. That file has only comments, which is an error in any other file.
     public static let templateStart: String = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change"
 
-    public init(patterns: [String], modules: ListModules = .builtIn) {
+    public init(patterns: [String], modules: ListModules = .builtIn, matched: MatchedFiles = MatchedFiles()) {
         self.patterns = patterns
         self.modules = modules
+        self.matched = matched
     }
 
     /// Reads all files.
@@ -29,22 +31,34 @@ public struct WatchFiles: Equatable, Sendable {
     /// - Parameter unusableChecks: a sentence for each check of a target that the target's module cannot apply. Each is an error.
     /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
     public func read(unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchListErrors) -> LoadedTargets {
+        let found: [FileSelection] = selections()
+        return try read(found, from: FileSnapshot(paths: found.flatMap(\.paths)), unusableChecks: unusableChecks)
+    }
+
+    /// The files of each pattern.
+    func selections() -> [FileSelection] { patterns.map { FileSelection($0).keeping(matched.paths[$0] ?? []) } }
+
+    func read(_ selections: [FileSelection], from snapshot: FileSnapshot, unusableChecks: (Target) -> [String]) throws(WatchListErrors)
+        -> LoadedTargets
+    {
         var merger = ListMerger()
-        let selections = patterns.map(FileSelection.init)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
-            merger.isMissing(pattern, denial: FilePattern.denial(of: selection.pattern), isOnlyHope: selections.allSatisfy(\.paths.isEmpty))
+            merger.isMissing(
+                pattern, denial: FilePattern.denial(of: selection.pattern), isOnlyHope: selections.allSatisfy(\.paths.isEmpty),
+                hasHadFiles: matched.paths[pattern] != nil)
         }
         var seen: Set<[String?]> = []
         for selection in selections {
             for path in selection.paths where seen.insert([path, selection.module]).inserted {
-                merger.read(path, ListContext(modules: modules, defaultModule: selection.module), unusableChecks: unusableChecks)
+                let context = ListContext(modules: modules, defaultModule: selection.module)
+                merger.read(path, from: snapshot, context, unusableChecks: unusableChecks)
             }
         }
         return try merger.result(of: self)
     }
 
     /// The matching files, in the order of the patterns.
-    public func paths() -> [String] { patterns.flatMap { FileSelection($0).paths } }
+    public func paths() -> [String] { selections().flatMap(\.paths) }
 
     /// Whether a file is not meant to be changed in place, as that of a ConfigMap.
     public func hasReadOnlyFile() -> Bool {
@@ -62,6 +76,8 @@ public struct WatchFiles: Equatable, Sendable {
 public struct WatchListErrors: Error, Equatable, Sendable, CustomStringConvertible {
     /// At least one error. Each says what was found, and what is allowed.
     public let remarks: [Remark]
+
+    public init(remarks: [Remark]) { self.remarks = remarks }
 
     public var lines: [String] { remarks.map(\.description) }
     public var description: String { lines.joined(separator: "\n") }

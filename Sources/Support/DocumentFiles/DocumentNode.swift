@@ -81,8 +81,8 @@ public struct ListProblem: Error, Equatable {
 
 /// Bounds the time and memory that a file can cost. An alias costs as much as the part that it repeats.
 struct DocumentBudget {
-    /// The maximum number of lists, maps, keys and texts in one file.
-    static let maximumValues = 2_000_000
+    /// The maximum number of lists, maps, keys and texts in one file. 20,000 groups of one target with 64 labels have 2,680,000.
+    static let maximumValues = 3_000_000
     /// The maximum nesting depth of lists and maps. A target list needs four levels.
     static let maximumDepth = 16
 

@@ -47,7 +47,9 @@ public enum ListFile {
     }
 
     /// Returns the file's content without decoding it.
-    public static func bytes(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
+    ///
+    /// - Parameter usedBytes: how much of `maximumBytes` other files have taken.
+    public static func bytes(_ path: String, maximumBytes: Int = maximumBytes, usedBytes: Int = 0) throws(ListProblem) -> [UInt8] {
         // `O_NONBLOCK` keeps `open` from blocking forever on a pipe that has no writer.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
         guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
@@ -60,20 +62,21 @@ public enum ListFile {
         default: throw ListProblem(text: "is a pipe or a device; allowed: a file")
         }
         let before = FileStamp(path: path, descriptor: descriptor)
-        let content = try read(descriptor, atMost: maximumBytes, expected: Int(status.st_size))
+        let content = try read(descriptor, atMost: maximumBytes, used: usedBytes, expected: Int(status.st_size))
         guard before == FileStamp(path: path, descriptor: descriptor) else {
             throw ListProblem(text: "is being written. It is read again soon")
         }
         return content
     }
 
-    private static func read(_ descriptor: Int32, atMost maximum: Int, expected: Int) throws(ListProblem) -> [UInt8] {
+    private static func read(_ descriptor: Int32, atMost maximum: Int, used: Int, expected: Int) throws(ListProblem) -> [UInt8] {
         do {
-            return try readToEnd(descriptor, maximumBytes: maximum, expectedBytes: expected)
+            return try readToEnd(descriptor, maximumBytes: maximum - used, expectedBytes: expected)
         } catch {
             switch error {
             case .failed(let code): throw ListProblem(text: "cannot be read: \(fileReason(code))")
-            case .tooLarge: throw ListProblem(text: "is too large: the limit is \(maximum) bytes")
+            case .tooLarge:
+                throw ListProblem(text: "is too large: the limit is \(maximum) bytes" + (used > 0 ? " for all files together" : ""))
             }
         }
     }
@@ -104,6 +107,12 @@ public enum FilePattern {
         return unsafe UnsafeBufferPointer(start: paths, count: Int(found.gl_pathc)).compactMap { path in
             unsafe path.map { unsafe String(cString: $0) }
         }
+    }
+
+    /// Whether the file is known not to exist. That is not known if its directory cannot be read.
+    public static func isGone(_ path: String) -> Bool {
+        var status = stat()
+        return unsafe lstat(path, &status) != 0 && (errno == ENOENT || errno == ENOTDIR)
     }
 
     /// Explains a pattern without matches, if a directory on its path denies access to this process. Otherwise returns nil.

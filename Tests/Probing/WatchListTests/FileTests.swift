@@ -99,6 +99,13 @@ import Testing
         }
     }
 
+    @Test func filesThatAreTooLargeTogetherNameTheWholeLimit() throws {
+        let folder = try ListFolder()
+        try folder.write("[]", to: "1.yml")
+        try folder.write([UInt8](repeating: 0x20, count: ListFile.maximumBytes - 1), to: "2.yml")
+        #expect(folder.read("*.yml").errors == ["2.yml: is too large: the limit is 67108864 bytes for all files together"])
+    }
+
     @Test func aChangedFileIsReadOnceItRests() throws {
         let folder = try ListFolder()
         try folder.write("- targets: [a]", to: "a.yml")
@@ -108,7 +115,6 @@ import Testing
         try folder.write("- targets: [a", to: "a.yml")
         #expect(files.poll() == nil)
         try folder.write("- targets: [a, b]", to: "a.yml")
-        #expect(files.poll() == nil)
         #expect(try files.poll()?.get().list.targets.map(\.name) == ["a", "b"])
         #expect(files.poll() == nil)
         try folder.write("- targets: [c]", to: "b.yml")

@@ -1,4 +1,5 @@
 import ClusterHealth
+import DocumentFiles
 import Testing
 
 @testable import WatchList
@@ -64,6 +65,13 @@ import Testing
         #expect(folder.read("1.yml").names == ["a"])
     }
 
+    @Test func theLimitOfValuesAllowsTheMostTargetsWithTheMostLabels() throws {
+        let labels = (1...PublishedLabels.maximumCount).map { "l\($0): x" }.joined(separator: ", ")
+        let others = String(repeating: "- {targets: [a], labels: *all}\n", count: TargetList.maximumTargets - 1)
+        let text = "- {targets: [a], labels: &all {\(labels)}}\n" + others
+        #expect(try YAMLReader.read(Array(text.utf8)).root.elements.count == TargetList.maximumTargets)
+    }
+
     /// Each level stands for ten of the level below it.
     @Test func aliasesOfAliasesCostNoMoreThanTheirLimit() throws {
         var text = "- &a0 [x, x, x, x, x, x, x, x, x, x]\n"
@@ -71,7 +79,7 @@ import Testing
             let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
             text += "- &a\(level) [\(aliases)]\n"
         }
-        #expect(try read(text).errors == ["a.yml:7:8: is where the file exceeds 2000000 values; allowed: fewer"])
+        #expect(try read(text).errors == ["a.yml:7:13: is where the file exceeds 3000000 values; allowed: fewer"])
     }
 
     @Test(arguments: ["[", "- ", "? ", "{a: "]) func deepNestingIsRefused(opening: String) throws {

@@ -68,7 +68,8 @@ extension Exporter {
         var store: StoreCheck = .absent
         var files: FileCheck = FileCheck([], moduleFile: nil)
         func checkFiles(_ configuration: NodeConfiguration) throws {
-            files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
+            let matched = MatchedFiles(storagePath: configuration.storagePath)
+            files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration), matched: matched)
             guard files.errors.isEmpty else { throw ConfigurationErrors(lines: files.errors) }
         }
         do throws(ConfigurationErrors) {

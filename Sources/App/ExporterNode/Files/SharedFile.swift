@@ -38,9 +38,11 @@ final class SharedFile<Content: SharedContent>: Sendable {
     private let changed: @Sendable (Content) -> Void
     private let logger: Logger
     private let state: Mutex<(content: Content?, errors: [Remark], readings: Int)> = Mutex((nil, [], 0))
-    /// The `FileStamp`s that detect changes to the file and to the files that it refers to. `read` is from the last read, and `polled` from
-    /// the last poll. Unlike the lock of `state`, this lock is held during disk access.
-    private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
+    /// The paths of the file and of the files that it refers to, as of the last read, and their changes since. Unlike the lock of `state`,
+    /// this lock is held during disk access.
+    private let files: Mutex<Files> = Mutex(([], FileChanges()))
+
+    private typealias Files = (paths: [String], changes: FileChanges)
 
     /// Creates the holder without reading the file. Call `reload` for the first read.
     ///
@@ -58,7 +60,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     var readings: Int { state.withLock { $0.readings } }
 
     /// The paths of the file and of the files that it names, as of the last read. May block on the disk.
-    var paths: [String] { stamps.withLock { $0.read.map(\.path) } }
+    var paths: [String] { files.withLock { $0.paths } }
 
     /// Why the file is refused; empty when it is not.
     var errors: [String] { state.withLock { $0.errors }.map(\.description) }
@@ -83,23 +85,24 @@ final class SharedFile<Content: SharedContent>: Sendable {
 
     /// Reads the files now. Waits for the disk.
     func reload() throws(ConfigurationErrors) {
-        if let errors = stamps.withLock({ read(&$0.read) }) { throw errors }
+        if let errors = files.withLock({ read(&$0) }) { throw errors }
     }
 
-    /// Reads the files again if they have changed. A change must be stable for two polls in a row, so that no file is read while it is half
-    /// written. Blocks on the disk.
+    /// Reads the files again if they have changed, and are complete. Blocks on the disk.
     func poll() {
-        stamps.withLock { stamps in
-            let now: [FileStamp] = stamps.read.map { FileStamp(path: $0.path) }
-            defer { stamps.polled = now }
-            if now != stamps.read, now == stamps.polled { _ = read(&stamps.read) }
+        files.withLock { files in
+            let paths: [String] = files.paths
+            if !paths.isEmpty, files.changes.poll(paths: { paths }) != nil { _ = read(&files) }
         }
     }
 
-    private func read(_ stamps: inout [FileStamp]) -> ConfigurationErrors? {
+    private func read(_ files: inout Files) -> ConfigurationErrors? {
         guard let path else { return nil }
         let file: OptionFile = OptionFile(path: path, environment: ProcessInfo.processInfo.environment)
-        defer { stamps = file.stamps }
+        defer {
+            files.paths = file.stamps.map(\.path)
+            files.changes.didRead(file.stamps)
+        }
         do throws(ConfigurationErrors) {
             let content: Content = try Content(reading: file)
             state.withLock { $0 = (content, [], $0.readings + 1) }

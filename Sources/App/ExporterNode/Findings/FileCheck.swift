@@ -19,10 +19,10 @@ struct FileCheck {
     var findings: [Finding] { found.compactMap(\.self) }
     var errors: [String] { findings.filter { $0.row.level == .error }.flatMap(\.lines) }
 
-    init(_ configuration: NodeConfiguration, thresholds: ThresholdCheck) {
+    init(_ configuration: NodeConfiguration, thresholds: ThresholdCheck, matched: MatchedFiles = MatchedFiles()) {
         self.init(
             configuration.watch.files, moduleFile: configuration.moduleFile, thresholds: thresholds,
-            imports: !configuration.prometheus.servers.isEmpty)
+            imports: !configuration.prometheus.servers.isEmpty, matched: matched)
         guard let path = configuration.maintenanceFile else { return }
         do throws(ConfigurationErrors) {
             let windows: WindowFile = try WindowFile(path: path)
@@ -34,7 +34,10 @@ struct FileCheck {
         }
     }
 
-    init(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck(), imports: Bool = false) {
+    init(
+        _ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck(), imports: Bool = false,
+        matched: MatchedFiles = MatchedFiles()
+    ) {
         var modules: ModuleSet?
         do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, remarks: error.remarks)) }
         found.append(Finding(.advice, remarks: modules?.remarks ?? []))
@@ -42,7 +45,8 @@ struct FileCheck {
         do throws(WatchListErrors) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
             var checked: TargetModules? = modules.map { TargetModules($0) }
-            let loaded: LoadedTargets = try WatchFiles(patterns: files, modules: names).read { checked?.ignoredChecks(of: $0) ?? [] }
+            let watched = WatchFiles(patterns: files, modules: names, matched: matched)
+            let loaded: LoadedTargets = try watched.read { checked?.ignoredChecks(of: $0) ?? [] }
             let count: Int = loaded.list.targets.count
             summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(loaded.list.countsByModule)")
             targets = loaded.list.targets

@@ -60,6 +60,8 @@ extension AdminRoutes {
             throw HTTPError.badRequest("\(target.name): \(unusable); remove it, or change the module")
         }
         guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
+        let undefined = UndefinedModules(in: list, modules: modules.current).refusals(replacing: driver.snapshot.view.targetSet)
+        guard undefined.isEmpty else { throw HTTPError.badRequest(undefined.map(\.reason).joined(separator: "; ")) }
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
         let command = OperatorRequest.Command.changeTargetSet(.apply(list, at: node))
         // Every node must be able to decode the log entry.

@@ -12,7 +12,7 @@ final class OwnListFiles: Sendable {
     /// Whether `--watch.protect` is on and target files are configured.
     let isProtected: Bool
     private let patterns: [String]
-    private let files: Mutex<WatchedFiles>
+    private let files: Mutex<CheckedListFiles>
     /// The directory in which `known` is stored, or nil to keep it only in memory.
     private let storagePath: String?
     private let known: Mutex<KnownContents>
@@ -44,7 +44,7 @@ final class OwnListFiles: Sendable {
         known = Mutex(storagePath.map(KnownContents.init(storagePath:)) ?? KnownContents())
         self.patterns = patterns
         self.isProtected = isProtected && !patterns.isEmpty
-        files = Mutex(WatchedFiles(patterns: patterns))
+        files = Mutex(CheckedListFiles(patterns: patterns, storagePath: storagePath))
     }
 
     var paths: [String] { state.withLock(\.paths) }
@@ -79,13 +79,10 @@ final class OwnListFiles: Sendable {
     }
 
     /// Reads the files when they or the modules have changed. Waits for the disk.
-    func poll(modules: ModuleSet) {
-        let names: ListModules = ListModules(definedInFile: modules.definedNames)
-        let result: Result<LoadedTargets, WatchListErrors>? = files.withLock { files in
-            var checked: TargetModules = TargetModules(modules)
-            return files.poll(modules: names, moduleDigest: modules.digest) { checked.ignoredChecks(of: $0) }
-        }
-        guard let result else { return }
+    ///
+    /// - Parameter cluster: as for `CheckedListFiles.poll`.
+    func poll(modules: ModuleSet, cluster: (node: NodeID, targetSet: TargetSet)? = nil) {
+        guard let result = files.withLock({ $0.poll(modules: modules, cluster: cluster) }) else { return }
         let watched: WatchFiles = WatchFiles(patterns: patterns)
         let found: [String] = watched.paths()
         // Name a missing file too, so that `watch export --output` waits until the node has read that file.
@@ -104,6 +101,9 @@ final class OwnListFiles: Sendable {
             }
         }
     }
+
+    /// Stores which files the patterns match. May block on the disk.
+    func storeMatches() throws { try files.withLock { try $0.store() } }
 
     /// Chooses the list that the node reports for the last valid files, and makes a new one available to `takeContent`. First records the
     /// files' content in `KnownContents`, which tells whether the cluster already knows that content, so that unchanged files do not count

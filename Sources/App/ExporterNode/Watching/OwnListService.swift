@@ -42,7 +42,13 @@ struct OwnListService: Service {
     }
 
     @Sendable private func read() {
-        files.poll(modules: modules.current)
+        let before: ReplicaSnapshot = driver.snapshot
+        files.poll(modules: modules.current, cluster: before.caughtUp ? (before.status.id, before.view.targetSet) : nil)
+        do {
+            try files.storeMatches()
+        } catch {
+            logger.warning("the names of the target files cannot be stored: \(error); a restart without their directory may remove targets")
+        }
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp else { return }
         do {
