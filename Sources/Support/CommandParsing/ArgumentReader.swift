@@ -4,7 +4,7 @@ import DocumentFiles
 ///
 /// Parsing stops at the first of these conditions, which are checked in this order:
 ///
-/// 1. An option has no valid value.
+/// 1. An option has no valid value, or a second one.
 /// 2. Help or the version is requested.
 /// 3. A positional argument begins with a dash.
 /// 4. An argument is invalid.
@@ -18,6 +18,8 @@ struct ArgumentReader {
     /// Words that no option has taken.
     private var values: ArraySlice<String> = []
     private var unknown: [DashedWord] = []
+    /// The value of each option that takes only one, by the option's name.
+    private var singleValues: [String: String] = [:]
     /// A flag that is followed by `true` or `false`, which the user may have meant as its value.
     private var flagBeforeBoolean: String?
 
@@ -51,7 +53,13 @@ struct ArgumentReader {
             }
             if let option = options.first(where: { $0.flag == dashed.name }) {
                 if option.kind == .flag, rest.first == "true" || rest.first == "false" { flagBeforeBoolean = option.flag }
-                try give(value(of: option, attached: dashed.value, rest: &rest), to: option)
+                let text: String = try value(of: option, attached: dashed.value, rest: &rest)
+                if option.kind == .option, !option.slot.isList, let former = singleValues.updateValue(text, forKey: option.name),
+                    former != text
+                {
+                    throw usage("'\(option.flag)' is given twice, but takes only one value", about: option)
+                }
+                try give(text, to: option)
             } else {
                 unknown.append(dashed)
             }

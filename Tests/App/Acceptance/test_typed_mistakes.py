@@ -148,3 +148,9 @@ def test_a_relative_path_in_the_configuration_says_where_it_has_led(binary, tmp_
     assert tried in (output := run()) and "beside" not in output
     (tmp_path / "etc/own.yml").write_text("{}")
     assert f'{tried}. For the file beside this configuration, write "{prefix}{tmp_path}/etc/own.yml"' in run()
+
+
+def test_a_second_value_of_an_option_does_not_replace_the_first(binary, tmp_path):
+    command = [binary, "notice", "add", "Slow", "--target", "Orders", "--target", "Payments", "--storage.path=absent"]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 2 and "'--target' is given twice" in result.stderr, result.stderr

@@ -23,8 +23,8 @@ import Testing
         #expect(load.files == ["a", "-"] + rest && load.store == "s")
     }
 
-    @Test func `the last value wins, and a list gains one whole word each time`() throws {
-        let order: Shop.Order = try .parse(words("--note a --label x,y tea --note=b --label=z --json --json"))
+    @Test func `a value may be said again, and a list gains one whole word each time`() throws {
+        let order: Shop.Order = try .parse(words("--note b --label x,y tea --note=b --label=z --json --json"))
         #expect(order.note == "b" && order.label == ["x,y", "z"] && order.item == "tea" && order.isJSON)
     }
 
@@ -35,6 +35,8 @@ import Testing
 
     @Test(arguments: [
         "order tea --jso": "Unknown option '--jso'. Did you mean '--json'?",
+        "order tea --note a --note=b": "'--note' is given twice, but takes only one value",
+        "order --max-price 1 tea --max-price 2": "'--max-price' is given twice, but takes only one value",
         "order tea --json=maybe": "The value 'maybe' is invalid for '--json'",
         "order tea --note=": "Missing value for '--note <text>'", "order --note= tea": "Missing value for '--note <text>'",
         "order tea --note": "Missing value for '--note <text>'", "order tea --note -- x": "Missing value for '--note <text>'",

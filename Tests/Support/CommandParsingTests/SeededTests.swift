@@ -11,8 +11,9 @@ import Testing
     @Test func `any values survive any spelling and order`() throws {
         for seed in UInt64(0)..<500 {
             var random: SeededNumbers = SeededNumbers(seed: seed)
+            let note: String = word(&random)
             let options: [(flag: String, value: String)] = (0..<seed % 6).map { _ in
-                (Bool.random(using: &random) ? "--note" : "--label", word(&random))
+                Bool.random(using: &random) ? ("--note", note) : ("--label", word(&random))
             }
             var parts: [[String]] = options.map { flag, value in
                 value.isEmpty || (value.utf8.first != 0x2D && Bool.random(using: &random)) ? [flag, value] : [flag + "=" + value]
