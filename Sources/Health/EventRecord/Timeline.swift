@@ -17,8 +17,13 @@ public struct Timeline {
     /// lines and times.
     private static let crowd: Int = 4
     private static let crowdMilliseconds: Int64 = 10_000
-    /// How far apart two nodes' records of the same event may be. Probers take turns, so they see the same change at different times.
+    /// How far apart two nodes' records of the same event may be.
     private static let agreementMilliseconds: Int64 = 60_000
+    /// The same for the results of probes. Probers take turns, so they see one change some seconds apart. A line has only its first time,
+    /// so results that are further apart would make separate failures look like one outage.
+    private static let resultMilliseconds: Int64 = 10_000
+    /// How much the nodes' clocks may differ before an event counts as older than another node's record.
+    private static let skewMilliseconds: Int64 = 2_000
 
     public init(_ pages: [(node: String, page: EventPage)]) {
         self.pages = pages.sorted { $0.node < $1.node }
@@ -29,6 +34,7 @@ public struct Timeline {
     ///   - isOfOneSubject: whether the timeline is about one subject, so that its lines need not repeat the name.
     ///   - title: returns the display title for a name.
     public func document(isOfOneSubject: Bool, title: (String) -> String) -> TimelineDocument {
+        let lines: [Line] = lines
         let events: [TimelineDocument.Event] = lines.map { line in
             let event: RecordedEvent = line.event
             var item: TimelineDocument.Event = TimelineDocument.Event(
@@ -42,9 +48,9 @@ public struct Timeline {
             item.isObservation = event.kind.isObservation
             return item
         }
-        let missing: [TimelineDocument.Missing] = pages.compactMap { node, page in
-            page.absence.map { TimelineDocument.Missing(node: node, reason: $0.rawValue, text: "Node \(node) \($0.words).") }
-        }
+        // A node's start and its findings while it waits for the others precede the others' records in every new cluster.
+        let oldest: Int64? = lines.first { $0.event.kind != .node && $0.event.kind != .finding }?.event.at
+        let missing: [TimelineDocument.Missing] = pages.compactMap { Self.missing($0.node, $0.page, from: oldest) }
         var document: TimelineDocument = TimelineDocument(
             events: events, missing: missing, older: older.map { Timestamp(milliseconds: $0) })
         let starts: [Int64?] = pages.filter { $0.page.absence == nil }.map(\.page.begins)
@@ -52,6 +58,19 @@ public struct Timeline {
         document.thinned = pages.compactMap(\.page.thinned).max().map { Timestamp(milliseconds: $0) }
         document.markRoutine()
         return document
+    }
+
+    /// Says why a node may be absent from some lines.
+    ///
+    /// - Parameter oldest: the time of the first line that the node could have shared.
+    private static func missing(_ node: String, _ page: EventPage, from oldest: Int64?) -> TimelineDocument.Missing? {
+        if let absence = page.absence {
+            return TimelineDocument.Missing(node: node, reason: absence.rawValue, text: "Node \(node) \(absence.words).")
+        }
+        guard let begins = page.begins, let oldest, oldest < begins - skewMilliseconds else { return nil }
+        let start: String = Timestamp(milliseconds: begins).utcText
+        let text: String = "The record of node \(node) begins only at \(start), so its earlier events are missing."
+        return TimelineDocument.Missing(node: node, reason: EventPage.Absence.noRecord.rawValue, text: text)
     }
 
     private var lines: [Line] {
@@ -94,6 +113,7 @@ public struct Timeline {
         // All nodes record the same time for a verdict, because it comes from the log. An event about many targets gets more slack, because
         // the nodes may split it into rows differently.
         case .down, .up: event.count >= crowd ? crowdMilliseconds : 1_000
+        case .probeFailed, .probeSucceeded, .addressFailed, .addressSucceeded: resultMilliseconds
         default: agreementMilliseconds
         }
     }

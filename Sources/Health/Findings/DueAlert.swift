@@ -52,10 +52,7 @@ public struct DueAlert: Sendable {
     }
 
     /// Formats a time as a label value, such as `2026-03-01 12:30:05 UTC`. These texts sort in chronological order.
-    public static func label(_ time: WallTime) -> String {
-        let text: String = Timestamp(milliseconds: time.milliseconds).description
-        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
-    }
+    public static func label(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).utcText }
 }
 
 extension DueAlert {

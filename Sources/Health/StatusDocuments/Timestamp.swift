@@ -37,6 +37,12 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
         return padded(date.year, 4) + "-" + padded(date.month, 2) + "-" + padded(date.day, 2) + "T" + padded(seconds / 3_600, 2) + ":"
             + padded(seconds / 60 % 60, 2) + ":" + padded(seconds % 60, 2) + "." + padded(rest % 1_000, 3) + "Z"
     }
+
+    /// The time for a reader, such as `2026-03-01 12:30:05 UTC`.
+    public var utcText: String {
+        let text: String = description
+        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
+    }
 }
 
 extension Timestamp: Codable {

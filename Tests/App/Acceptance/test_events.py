@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import socketserver
 import ssl
 import subprocess
@@ -17,7 +18,7 @@ import records
 from abilities import need_mounts
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
 from browser import PHONE, Browser, each, text
-from programs import HOST, Cluster, eventually, free_addresses, request, serve
+from programs import HOST, Cluster, eventually, free_addresses, request, serve, start
 
 BODY = b'pool exhausted \x1b[2J\n{"api_token": "hunter2hunter2"}\n' + b"." * 600 + b"beyond"
 
@@ -363,6 +364,23 @@ def test_a_node_that_catches_up_tells_the_same_story_and_routine_is_left_out(cle
     browser.wait(text("#routine-events"), re.compile(r"Show \d+ routine"))
     browser.value("$('routine-events').click()")
     browser.wait(text("#events"), re.compile("no leader is known"))
+
+
+def test_a_replaced_machine_is_named_as_missing_from_older_events(cleanup, tmp_path, binary):
+    service = Service(cleanup, ERROR)
+    cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, web=(service.url, {})), "--watch.interval=200ms")
+    assert "begins only" not in shows(cluster, "events --target web", "a b c +status 503", "web is down")
+    # Records that begin within two seconds of an event may only differ in their clocks.
+    time.sleep(3)
+    cluster.kill("a")
+    shutil.rmtree(tmp_path / "a")
+    cluster.succeed("members", "remove", "a", name="b")
+    start(cleanup, tmp_path, "a", *cluster.command, "--cluster.member=a", "--storage.path=a", "--admin.socket=a.socket",
+          f"--web.listen-address={cluster.web['a']}", f"--cluster.listen-address={cluster.peers['a']}",
+          f"--cluster.join={cluster.peers['b']}", "--cluster.allow-plaintext")
+    cluster.wait_for({"web": "down"})
+    for name in "ab":
+        shows(cluster, "events --target web", r"\d  b c +status 503", "The record of node a begins only at", name=name)
 
 
 def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup, tmp_path, binary):

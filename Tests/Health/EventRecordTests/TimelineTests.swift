@@ -29,6 +29,29 @@ struct TimelineTests {
         #expect(found == ["1 ac db: x", "5 ab db: y", "7 b db: x", "300 c db: y"])
     }
 
+    @Test(arguments: [RecordedEvent.Kind.probeFailed, .probeSucceeded, .addressFailed, .addressSucceeded])
+    func `only results that are close in time share a line`(kind: RecordedEvent.Kind) {
+        func found(_ seconds: [Int64]) -> [String] {
+            let events = seconds.map { [RecordedEvent(kind, of: ["db"], "x", at: $0 * 1_000)] }
+            return lines(Dictionary(uniqueKeysWithValues: zip(["a", "b", "c"], events)))
+        }
+        #expect(found([0, 16, 33]) == ["0 a db: x", "16 b db: x", "33 c db: x"])
+        #expect(found([0, 4, 9]) == ["0 abc db: x"])
+    }
+
+    @Test func `a record that begins after a shown event is named`() {
+        func missing(besides event: RecordedEvent) -> [String] {
+            var (new, old) = (EventPage(), EventPage())
+            new.begins = 100_000
+            old.events = [event]
+            return Timeline([("a", new), ("b", old)]).document(isOfOneSubject: false) { $0 }.missing.map(\.text)
+        }
+        let text = "The record of node a begins only at 1970-01-01 00:01:40 UTC, so its earlier events are missing."
+        #expect(missing(besides: failure("x", at: 90)) == [text])
+        #expect(missing(besides: failure("x", at: 99)) == [])
+        #expect(missing(besides: RecordedEvent(.node, "started", at: 0)) == [])
+    }
+
     @Test func `a rack is one line, and a later failure has its own time`() {
         let rack: [RecordedEvent] = (1...7).map { failure("x", of: "r\($0)", at: $0) } + [failure("x", at: 47)]
         #expect(lines(["a": rack, "b": Array(rack.dropFirst())]) == ["1 ab r1, r2, r3, r4, r5 and 2 more: x", "47 ab db: x"])
