@@ -31,16 +31,6 @@ struct WarningRules: Sendable {
         let former: [Alert]
 
         func held(_ subject: Alert.Subject) -> Alert? { former.position(of: subject, by: \.subject).map { former[$0] } }
-
-        /// The probers for which the target fails, each with its reason, sorted by the prober's name.
-        func losses(of target: TargetID) -> [(prober: String, reason: String)] {
-            reports.compactMap { report -> (prober: String, reason: String)? in
-                guard let name = view.rows[report.observer]?.name, let position = report.exceptions.position(of: target, by: \.target),
-                    report.exceptions[position].stage == .lost
-                else { return nil }
-                return (name, report.exceptions[position].problem.label)
-            }.sorted { $0 < $1 }
-        }
     }
 
     private typealias Result = (condition: Condition, alert: Alert?)
@@ -119,7 +109,7 @@ struct WarningRules: Sendable {
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),
-            losses: warning.row.kind == "partial" ? moment.losses(of: id) : [],
+            losses: warning.row.kind == "partial" ? moment.reports.losses(of: id, in: moment.view) : [],
             downSince: warning.row.standsInForPage ? moment.view.outage(ofTargetAt: warning.position)?.since : nil)
         return (condition, sender.warning(warning, facts, continuing: held))
     }

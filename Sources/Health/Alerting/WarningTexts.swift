@@ -22,9 +22,12 @@ extension AlertSender {
         let measured: String? = facts.probes?.summary(row, of: due.title, at: facts.now)
         var summary: String = measured ?? due.summary
         var advice: String = row.advice
+        if measured == nil, row.kind == "unreliable", let failures = facts.probes?.thresholds.unreliableFailures {
+            summary = WarningFigures.summary(of: due.title, unreliableFrom: failures)
+        }
         if !facts.losses.isEmpty {
             let losses: [String] = facts.losses.map { "\($0.prober) (\(Words.reason($0.reason)))" }
-            summary = "\(due.title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses))"
+            summary = WarningFigures.summary(of: due.title, failingFrom: losses)
             advice = "The other probers reach it. Check the network from there, and whether the target blocks that address."
         }
         if ["slow", "unreliable", "partial"].contains(row.kind) {

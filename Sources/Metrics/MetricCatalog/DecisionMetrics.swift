@@ -11,7 +11,7 @@ public struct DecisionFacts: Equatable, Sendable {
     /// Whether the cluster's own alerts include the warnings.
     public var sendsWarnings: Bool = false
     public var dueFindings: [Finding] = []
-    /// For each target that has a warning and that the leader has probed, sorted by target.
+    /// For each target that has a warning, sorted by target.
     public var warningFigures: [WarningFigures] = []
     /// The URL of the leader's status page.
     public var url: String = ""

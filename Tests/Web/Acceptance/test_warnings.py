@@ -115,6 +115,13 @@ def test_a_warning_has_the_words_and_figures_of_its_alert(cluster):
     assert re.fullmatch(r"This target is slow: median [\d.]+ s, above 1 s\.", targets[SLOW]["warning_text"])
 
 
+def test_the_rules_get_the_threshold_and_the_probers(cluster):
+    def check():
+        summaries = set(re.findall(r'quorum_summary="(.*?)"', cluster.get("/metrics", cluster.leader())))
+        assert {"Web shop is unreliable: at least 5 of 60 probes failed", "branch fails from probers b and c"} <= summaries
+    eventually(check, 30)
+
+
 def test_the_list_sorts(page, cluster):
     browser, url = page
     browser.open(url)

@@ -54,15 +54,16 @@ extension TargetWatcher {
         }
     }
 
-    /// The figures of the targets that have a warning, and of which this node has finished a probe. Sorted by target.
-    func warningFigures(of targetSet: TargetSet) -> [WarningFigures] {
-        guard let measurements else { return [] }
+    /// The figures of the targets that have a warning, sorted by target.
+    func warningFigures(in view: ClusterHealthView, reports: [TargetReport]) -> [WarningFigures] {
+        let latest: ProbeMeasurements? = measurements
         let now: WallTime = SystemClock.wall()
-        return targetSet.warnings.targets.compactMap { item in
-            guard measurements.result(of: item.target) != nil, let position = targetSet.position(of: item.target) else { return nil }
+        return view.targetSet.warnings.targets.compactMap { item in
+            guard let position = view.targetSet.position(of: item.target) else { return nil }
             return WarningFigures(
-                of: item.target, thresholds: settings.thresholds(targetSet.targets[position]),
-                certificates: measurements.certificates(of: item.target), at: now)
+                of: item.target, thresholds: settings.thresholds(view.targetSet.targets[position]),
+                certificates: latest?.certificates(of: item.target),
+                failingProbers: item.kinds.contains(.partial) ? reports.losses(of: item.target, in: view).map(\.prober) : [], at: now)
         }
     }
 

@@ -138,7 +138,7 @@ struct WebRoutes: Sendable {
         view.decisions.delivers = alerting?.delivers ?? false
         view.decisions.sendsWarnings = facts.sendsWarnings ?? false
         view.decisions.dueFindings = facts.findings.tracker.due
-        view.decisions.warningFigures = facts.watcher.warningFigures(of: snapshot.view.targetSet)
+        view.decisions.warningFigures = facts.watcher.warningFigures(in: snapshot.view, reports: snapshot.targetReports)
         view.isProbed = facts.watcher.isProbed(in: snapshot.view.targetSet)
         return view
     }
