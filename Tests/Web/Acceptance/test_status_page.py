@@ -85,6 +85,17 @@ def test_a_folded_row_has_the_count_and_reasons_of_the_targets_that_it_stands_fo
     browser.wait(text("#targets"), re.compile(r"9 of 10 down.*One cause, another", re.S))
 
 
+def test_the_only_setting_to_group_by_is_the_group(browser, cleanup, tmp_path, binary):
+    groups = {name: {"quorum_group": group, "quorum_title": name.title()} for name, group in [("shop", "Sales"), ("mail", "Office")]}
+    browser.open(Site(cleanup, tmp_path, binary, groups).url())
+    browser.wait("[...$('group').options].map(option => option.value)", ["", "quorum_group"])
+    browser.value("$('group').focus()")
+    browser.press("ArrowDown")
+    browser.wait(TITLES, ["Office", "Sales"])
+    # The site ends before the browser does.
+    browser.open("about:blank")
+
+
 def test_filters_are_in_the_url_and_back_undoes_them(browser, site):
     browser.open(site.url() + "?label=team:storage")
     browser.wait(TITLES, ["r3", "r4"])

@@ -65,7 +65,7 @@ function withWarnings(group) {
 }
 
 function drawChoices(labels, chosen) {
-  const values = [...new Set(["", ...labels.filter(name => !name.startsWith("quorum_")), chosen])];
+  const values = [...new Set(["", ...labels.filter(name => !name.startsWith("quorum_") || name === "quorum_group"), chosen])];
   const options = [...$("group").options];
   arrange($("group"), values.map(value => options.find(option => option.value === value) || new Option(value || "nothing", value)));
   if ($("group").value !== chosen) $("group").value = chosen;
