@@ -75,8 +75,12 @@ public struct ClusterStanding: Sendable {
     var majority: Int { voters.count / 2 + 1 }
 
     /// Whether a member is up but far behind in the log, judged by the applied index that it last reported.
+    ///
+    /// The leader's word that a voter keeps up counts for more, because a node reports its first index before it has replayed its own log.
     func isBehind(_ member: MemberStateDocument) -> Bool {
-        member.state == "up" && LogLag.estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index).isBehind
+        let keepsUp: Bool = member.role == "voter" && status.tolerance?.lagging?.contains(member.member) == false
+        let lag: LogLag = .estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index)
+        return member.state == "up" && !keepsUp && lag.isBehind
     }
 
     /// Derives the broken links from the view, for the time until a new leader has reported them.

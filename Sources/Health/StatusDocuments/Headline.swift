@@ -216,6 +216,7 @@ public struct Headline {
                 case (.down, .rejoin):
                     "It runs without its old store. \(Words.storeCheck(of: [member.member])) Only if the store is gone, run "
                         + "'quorum-exporter members remove \(member.member)'. It then joins again, if it has --cluster.join."
+                case (.behind, _) where !reportedBehind.contains(member.member): "It is still fetching older log entries, as after a start."
                 case (.down, .wait) where standing[member.member]?.counts == true:
                     Trouble.explanation(ofDown: member) + " It already counts for the quorum."
                 default:

@@ -145,6 +145,11 @@ import Testing
         situation.expect("ok", "All 3 members are up. 1 of them may fail without harm.")
         situation.view.members[1].sample = sample(at: 12)
         situation.expect("warning", "1 of 3 members lacks recent data: b. No failure tolerance left.")
+        let concerns = HeadlineDocument(situation.status, situation.view, isStarting: false).concerns
+        #expect(concerns.map(\.text) == ["It is still fetching older log entries, as after a start."])
+        situation.status.tolerance = ToleranceDocument(quorum: 1)
+        situation.status.tolerance?.lagging = []
+        situation.expect("ok", "All 3 members are up. 1 of them may fail without harm.")
     }
 
     @Test func `a leader that has lost contact with a voter has no spare, whatever the view says`() {
