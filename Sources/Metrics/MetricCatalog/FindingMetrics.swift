@@ -15,7 +15,8 @@ extension Catalog {
                 }
             }),
         .gauge(
-            "quorum_alert_findings_enabled", help: "Whether --alert.warnings is set, so that the cluster posts its findings",
+            "quorum_alert_findings_enabled",
+            help: "Whether the cluster posts its warnings and findings, as it does unless --alert.warnings is false",
             .value { $0.postsWarnings }),
     ]
 }
