@@ -148,7 +148,7 @@ final class TargetWatcher: Sendable {
         let (obstacles, modules) = state.withLock { ($0.obstacles, $0.modules) }
         return obstacles.first { obstacle in
             targetSet.rows.indices.contains {
-                (targetSet.rows[$0].isUp == nil || targetSet.rows[$0].hasNoData) && targetSet.isProbed(at: $0, by: member)
+                targetSet.rows[$0].isUpUnlessBlind == nil && targetSet.isProbed(at: $0, by: member)
                     && modules.prober(of: targetSet.targets[$0]) == obstacle.impossible?.label
             }
         }?.description

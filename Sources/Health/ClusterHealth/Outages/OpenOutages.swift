@@ -178,7 +178,3 @@ public struct OpenOutages: Equatable, Sendable {
         return situation
     }
 }
-
-extension TargetSet {
-    func isDown(at position: Int) -> Bool { !isBlind && !rows[position].hasNoData && rows[position].isUp == false }
-}

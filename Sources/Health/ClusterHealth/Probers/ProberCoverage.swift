@@ -38,8 +38,7 @@ extension ClusterHealthView {
         let troubled: [String] = names { rows[$0]?.isUp != false && targetSet.warnings.probers[$0] != nil }
         let isLacking: Bool =
             present.count < set.fewest
-            || (present.count - troubled.count < set.fewest
-                && (targetSet.isBlind || group.positions.allSatisfy { targetSet.rows[$0].hasNoData }))
+            || (present.count - troubled.count < set.fewest && !group.positions.contains(where: targetSet.hasData))
         return ProberCoverage(
             group: group, present: present, down: down, absent: (group.names ?? []).filter { !present.contains($0) && !down.contains($0) },
             troubled: troubled, fewest: set.fewest, isLacking: isLacking)

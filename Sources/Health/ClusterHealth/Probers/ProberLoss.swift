@@ -45,8 +45,7 @@ extension ClusterHealthView {
         guard coverage.isLacking, let names = coverage.group.names, let time = clusterTime else { return nil }
         let positions: [Int] = coverage.group.positions.filter { position in
             let row: TargetRow = targetSet.rows[position]
-            return (targetSet.isBlind || row.hasNoData || row.isUp == nil) && !row.isMissing
-                && targetSet.maintenance(of: row.id, at: time) == nil
+            return targetSet.isUp(at: position) == nil && !row.isMissing && targetSet.maintenance(of: row.id, at: time) == nil
         }
         guard !positions.isEmpty else { return nil }
         var reasons: [String] = []

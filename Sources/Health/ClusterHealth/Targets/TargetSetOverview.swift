@@ -21,10 +21,11 @@ public struct TargetSetOverview: Sendable {
         states.reserveCapacity(targetSet.rows.count)
         let maintained = targetSet.maintained.filter { $0.maintenance?.holds(at: time) ?? false }
         var next = 0
-        for row in targetSet.rows {
-            while next < maintained.count, maintained[next].target < row.id { next += 1 }
-            let isMaintained = next < maintained.count && maintained[next].target == row.id
-            let state = isMaintained ? .maintenance : TargetState(of: row, isBlind: targetSet.isBlind, at: time)
+        for position in targetSet.rows.indices {
+            let id: TargetID = targetSet.rows[position].id
+            while next < maintained.count, maintained[next].target < id { next += 1 }
+            let isMaintained = next < maintained.count && maintained[next].target == id
+            let state = isMaintained ? .maintenance : TargetState(ofTargetAt: position, in: targetSet, at: time)
             states.append(state)
             counts[Int(state.rawValue)] += 1
         }
@@ -75,12 +76,11 @@ public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
     case maintenance = 3
     case up = 4
 
-    fileprivate init(of row: TargetRow, isBlind: Bool, at time: ClusterTime) {
-        switch row.isUp {
-        case _ where isBlind || row.hasNoData: self = .unknown
+    fileprivate init(ofTargetAt position: Int, in targetSet: TargetSet, at time: ClusterTime) {
+        switch targetSet.isUp(at: position) {
         case nil: self = .unknown
         case false?: self = .down
-        case true?: self = row.isFlapping(at: time) ? .flapping : .up
+        case true?: self = targetSet.rows[position].isFlapping(at: time) ? .flapping : .up
         }
     }
 }

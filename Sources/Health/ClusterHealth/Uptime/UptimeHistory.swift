@@ -184,7 +184,7 @@ public struct UptimeHistory: Equatable, Sendable {
     mutating func record(_ targetSet: TargetSet, _ succession: Succession, at time: ClusterTime, wall: WallTime) {
         let readings = targetSet.rows.map { row in
             UptimeLedger.Reading(
-                id: UInt64(row.id.rawValue), isUp: row.hasNoData ? nil : row.isUp,
+                id: UInt64(row.id.rawValue), isUp: row.isUpUnlessBlind,
                 isInMaintenance: targetSet.maintenance(of: row.id, at: time) != nil)
         }
         targets.record(

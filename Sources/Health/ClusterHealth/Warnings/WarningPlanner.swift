@@ -107,7 +107,7 @@ struct WarningPlanner: Equatable, Sendable {
             // If no source lists the target any more (`isMissing`), judge only its certificate. It was probably switched off on purpose.
             let isJudged: Bool =
                 row.isUp != false && !targetSet.isBlind && !row.isMissing && targetSet.maintenance(of: row.id, at: time) == nil
-            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : .all
+            let judged: TargetWarnings = !isJudged ? .certificate : row.isUpUnlessBlind == nil ? [.certificate, .partial] : .all
             let age: UInt64 = time.millisecondsSince(row.since)
             let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false
             var kinds: TargetWarnings = former?.kinds ?? []
