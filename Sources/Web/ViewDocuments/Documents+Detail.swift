@@ -11,7 +11,7 @@ extension Documents {
         -> TargetDetailDocument
     {
         let overview = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = reader.titles(of: view.targetSet)
         var detail = TargetDetailDocument(
             kind: "target",
             target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses, dependents(in: view)))

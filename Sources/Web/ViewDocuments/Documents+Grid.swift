@@ -9,7 +9,7 @@ extension Documents {
         let overview = TargetSetOverview(view.targetSet, at: time)
         let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
         let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
-        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = reader.titles(of: view.targetSet)
         document.revision = view.targetSet.revision
         document.total = positions.count
         document.labels = Set(targets.lazy.flatMap(\.labels).map(\.name)).sorted()

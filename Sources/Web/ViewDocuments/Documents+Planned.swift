@@ -26,7 +26,7 @@ extension Documents {
             item.member = item.title
         case .target(let name):
             let published: String = view.targetSet.targets.first(where: plan.covers)?.name ?? name.published
-            item.title = titleCache.titles(of: view.targetSet).title(of: published)
+            item.title = reader.titles(of: view.targetSet).title(of: published)
             item.target = published
         case .labels(let labels):
             item.title = Self.title(of: labels)

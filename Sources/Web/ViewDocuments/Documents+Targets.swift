@@ -17,7 +17,7 @@ extension Documents {
             scope.labels.isEmpty ? overview.count(state) : scope.positions.count(where: { overview.states[$0] == state })
         }
         let down = count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down], labels: scope.labels)).prefix(limit)
-        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = reader.titles(of: view.targetSet)
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
             counts: counts(count), isBlind: view.targetSet.isBlind, down: down.map { view.targetSet.targets[$0].name },
             groups: scope.explanation(overview).prefix(limit).map { document($0, view) },
@@ -79,7 +79,7 @@ extension Documents {
             document.groups = Array(outages) + others
         }
         let resumedAt = view.targetsResumedAt
-        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = reader.titles(of: view.targetSet)
         let losses: [ProberLoss] = view.proberLosses
         document.targets = positions.prefix(question.limit).map {
             var item: TargetDocument = self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
@@ -95,7 +95,7 @@ extension Documents {
 
     func targetEvents(_ targetSet: TargetSet) -> [TargetEventDocument]? {
         guard targetSet.hasHadTargets else { return nil }
-        let titles: TargetTitles = titleCache.titles(of: targetSet)
+        let titles: TargetTitles = reader.titles(of: targetSet)
         return targetSet.events.map { event in
             // An old event can be from a list whose secrets were not masked.
             let names: [String] = event.names.map(\.published)
@@ -179,7 +179,7 @@ extension Documents {
                 let present: PresentCause? = PresentCause(among: seen.map(\.reason), first: first, own: common)
                 item.cause = present?.text(first: first)
             }
-            let titles: TargetTitles = titleCache.titles(of: targetSet)
+            let titles: TargetTitles = reader.titles(of: targetSet)
             let pages: [PageDocument?] = outage.positions.map { page(ofTargetAt: $0, view, titles) }
             if pages.allSatisfy({ $0?.reason != nil && $0 == pages[0] }) { item.page = pages[0] }
             return item

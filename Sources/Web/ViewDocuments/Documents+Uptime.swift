@@ -12,7 +12,7 @@ extension Documents {
         let targetSet: TargetSet = view.targetSet
         let ages: Range<Int64> = period.ages(at: wall)
         let positions = TargetSetOverview(targetSet, at: time).positions(matching: question.filter)
-        let titles: TargetTitles = titleCache.titles(of: targetSet)
+        let titles: TargetTitles = reader.titles(of: targetSet)
         let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
         var all = UptimeTotals()
         var covered: Int64 = 0

@@ -9,7 +9,7 @@ package struct Documents: Sendable {
     package let own: Membership.Member
     package let clusterName: String
     package let freshness: ViewFreshness
-    package let titleCache: TitleCache = TitleCache()
+    package let reader: ViewReader = ViewReader()
     let explainer: (any OwnResults)?
     private let version: String
 
@@ -61,7 +61,7 @@ package struct Documents: Sendable {
         document.healing = HealingDocument(snapshot)
         document.tolerance = snapshot.tolerance.map { tolerance in
             ToleranceDocument(tolerance, members: status.membership) { target in
-                snapshot.view.targetSet.position(of: target).map { titleCache.titles(of: snapshot.view.targetSet).all[$0] }
+                snapshot.view.targetSet.position(of: target).map { reader.titles(of: snapshot.view.targetSet).all[$0] }
             }
         }
         if status.leader != nil {

@@ -1,14 +1,13 @@
 package import ClusterHealth
 import Diagnostics
 import ProbeKinds
-import Synchronization
 import WatchList
 
 /// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address.
 package struct TargetTitles: Sendable {
     /// The titles, in the order of the target set.
     package private(set) var all: [String]
-    fileprivate var targets: [Target]
+    var targets: [Target]
     /// The titles by target name, only for targets whose title differs from their name.
     private var byName: [String: String] = [:]
 
@@ -60,7 +59,7 @@ package struct TargetTitles: Sendable {
         return targets.indices.filter { position in
             let name: Substring = Self.bare(targets[position].name)
             return name == wanted || prefixes.contains { name.hasPrefix($0) }
-                || Self.bare(Redaction.text(targets[position].address)) == wanted
+                || Self.bare(targets[position].publishedAddress) == wanted
         }
     }
 
@@ -123,24 +122,8 @@ package struct TargetTitles: Sendable {
     }
 }
 
-/// Keeps the titles until the target set changes.
-package final class TitleCache: Sendable {
-    private let latest: Mutex<TargetTitles> = Mutex(TargetTitles([]))
-
-    package func titles(of targetSet: TargetSet) -> TargetTitles {
-        latest.withLock { titles in
-            // This comparison is normally cheap, because an unchanged target array shares its storage with the cached array.
-            if titles.targets != targetSet.targets { titles = TargetTitles(targetSet.targets) }
-            titles.targets = targetSet.targets
-            return titles
-        }
-    }
-}
-
 extension Target {
-    var chosenTitle: String? {
-        labels.first { $0.name == "quorum_title" && !$0.value.allSatisfy(\.isWhitespace) }.map { Redaction.text($0.value) }
-    }
+    var chosenTitle: String? { publishedSetting("quorum_title").flatMap { $0.allSatisfy(\.isWhitespace) ? nil : $0 } }
 
     /// The target's name with secrets masked, and without the suffixes that make it unique: `ADDRESS#HASH#MODULE#HOSTNAME@JOB` gives
     /// `ADDRESS`.
@@ -159,5 +142,5 @@ extension Target {
         return Redaction.text(rest.isEmpty ? name : String(rest))
     }
 
-    private var hasMaskedName: Bool { Redaction.text(address) != address && name.contains("xxxxx") }
+    private var hasMaskedName: Bool { publishedAddress != address && name.contains("xxxxx") }
 }

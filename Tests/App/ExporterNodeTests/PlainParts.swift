@@ -24,8 +24,8 @@ extension FindingBoard {
 extension AdminRoutes {
     init(driver: NodeDriver, listensForMembers: Bool = true) {
         self.init(
-            driver: driver, clusterName: "", listensForMembers: listensForMembers, provesNames: false, thresholds: ThresholdCheck(),
-            modules: .withoutFile, polledSources: [], alerts: nil, silences: nil, servesPublicPage: false,
+            driver: driver, reader: ViewReader(), clusterName: "", listensForMembers: listensForMembers, provesNames: false,
+            thresholds: ThresholdCheck(), modules: .withoutFile, polledSources: [], alerts: nil, silences: nil, servesPublicPage: false,
             ownList: OwnListFiles(patterns: []))
     }
 }

@@ -72,7 +72,7 @@ struct AlertService: Service {
         let startedAt: MonotonicInstant = SystemClock.moment().monotonic
         guard case .confirmed(let snapshot) = await driver.checkLeadership(within: leadershipCheckBudget) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
-        let titles: [String] = documents.titleCache.titles(of: snapshot.view.targetSet).all
+        let titles: [String] = documents.reader.titles(of: snapshot.view.targetSet).all
         let probes: OwnProbes.Lookup = watcher.ownProbes
         let standing: ClusterStanding = documents.standing(snapshot, emptied: emptied, at: SystemClock.moment())
         let successor: NodeID? = board.with { delivery, now in

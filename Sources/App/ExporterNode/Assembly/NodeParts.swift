@@ -58,7 +58,7 @@ struct NodeParts {
                 startTimeout: max(.seconds(10), configuration.raft.electionTimeout * 4)),
             explainer: TargetExplainer(modules: core.modules, watcher: core.watcher))
         alerts = AlertService(configuration, driver: driver, documents: documents, watcher: core.watcher, logger: logger)
-        silences = alerts.map { [documents] in SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }
+        silences = alerts.map { [documents] in SilenceService($0, driver: driver, reader: documents.reader, logger: logger) }
 
         facts = NodeFactsSource(
             clusterName: configuration.cluster.name, webURL: core.own.webURL, prefersStoredHost: configuration.web.prefersStoredHost,

@@ -4,6 +4,7 @@ import Logging
 import MetricsServer
 import NodeReplica
 import RaftCore
+import ViewDocuments
 
 /// Decides which routes each HTTP server of a node has. The node is ready once all of them listen.
 struct NodePorts {
@@ -20,9 +21,9 @@ struct NodePorts {
         let core = parts.core
         self.parts = parts
         operations = AdminRoutes(
-            driver: core.driver, clusterName: configuration.cluster.name, listensForMembers: core.listensForMembers,
-            provesNames: configuration.cluster.tls != nil, thresholds: parts.thresholds, modules: core.modules,
-            polledSources: configuration.prometheus.servers, alerts: parts.alerts, silences: parts.silences,
+            driver: core.driver, reader: parts.documents.reader, clusterName: configuration.cluster.name,
+            listensForMembers: core.listensForMembers, provesNames: configuration.cluster.tls != nil, thresholds: parts.thresholds,
+            modules: core.modules, polledSources: configuration.prometheus.servers, alerts: parts.alerts, silences: parts.silences,
             servesPublicPage: configuration.web.publicAddress != nil, ownList: parts.ownList)
         commands = CommandEvents(admin: operations, member: core.own.name)
         timeline = TimelineRoute(web: parts.webRoutes, exchange: parts.timeline, keepsResponses: configuration.events.keepsResponses)

@@ -28,7 +28,7 @@ struct TimelineRoute: Sendable {
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
         let view: ClusterHealthView = await exchange.latestView()
-        let titles: TargetTitles = web.documents.titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = web.documents.reader.titles(of: view.targetSet)
         var query: EventQuery = EventQuery()
         var advice: String? = nil
         do throws(BadRequest) {

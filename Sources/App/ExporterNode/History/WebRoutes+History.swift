@@ -25,7 +25,7 @@ extension WebRoutes {
         let view = snapshot.view
         let freshness = freshness(of: snapshot)
         var document: TargetDetailDocument
-        let titles: TargetTitles = documents.titleCache.titles(of: view.targetSet)
+        let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
             let id = view.targetSet.rows[position].id

@@ -112,7 +112,7 @@ extension AdminRoutes {
         let view: ClusterHealthView = driver.snapshot.view
         let targetSet = view.targetSet
         guard !targetSet.targets.isEmpty else { throw refusal }
-        let titles: TargetTitles = TargetTitles(targetSet.targets)
+        let titles: TargetTitles = reader.titles(of: targetSet)
         let meant: [Int] = titles.positions(meantBy: name, in: view)
         if meant.count == 1 { return .targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]]) }
         let message =

@@ -70,7 +70,7 @@ extension AdminRoutes {
     /// Returns the public title of the target that the request names, or an empty string if it names no target.
     private func noticeTarget(_ request: WebRequest, in targetSet: TargetSet) throws(HTTPError) -> String {
         guard let name = request.queryValue("target") else { return "" }
-        let titles: TargetTitles = TargetTitles(targetSet.targets)
+        let titles: TargetTitles = reader.titles(of: targetSet)
         let selection: PublicSelection = PublicSelection(targetSet.targets)
         let meant: [Int] = titles.positions(meantBy: name)
         let shown: [Int] = meant.filter { selection.title(at: $0) != nil }

@@ -6,6 +6,7 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import TargetAudits
+import ViewDocuments
 import WireFormat
 
 /// The routes for operators' commands. Only the server on the admin socket gets them.
@@ -14,6 +15,7 @@ import WireFormat
 /// could decide; in both cases nothing has changed. With 504 the outcome is unknown.
 struct AdminRoutes: Sendable {
     let driver: NodeDriver
+    let reader: ViewReader
     let clusterName: String
     /// Whether other nodes can connect to this one.
     let listensForMembers: Bool

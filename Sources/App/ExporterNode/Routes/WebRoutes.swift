@@ -129,7 +129,7 @@ struct WebRoutes: Sendable {
             heartbeatFailures: snapshot.counters.heartbeatFailures, heartbeatRoundTrip: snapshot.counters.heartbeatRoundTrip,
             progress: snapshot.status.progress)
         var view = ViewFacts(view: snapshot.view, term: snapshot.appliedTerm, index: snapshot.appliedIndex, tracking: tracking)
-        view.targetTitles = documents.titleCache.titles(of: snapshot.view.targetSet).all
+        view.targetTitles = documents.reader.titles(of: snapshot.view.targetSet).all
         view.targetReports = snapshot.targetReports
         view.targetCertificates = facts.watcher.certificates(of: snapshot.view.targetSet)
         view.decisions.holds = holds

@@ -31,14 +31,14 @@ actor SilenceBoard {
         }
     }
 
-    func match(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert], titles cache: TitleCache) {
+    func match(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert], reader: ViewReader) {
         if let matched, matched.revision == view.targetSet.revision, matched.at + Self.matchLasts > .now { return }
         let read: [(url: String, silences: [Silence])] = zip(urls, listings).compactMap { url, silences in silences.map { (url, $0) } }
         var summary: SilenceSummary = SilenceSummary()
         if read.contains(where: { !$0.silences.isEmpty }) {
             summary = SilenceSummary(
                 read, due: DueAlerts(view, sender: sender, listed: listed), compile: LabelFilter.re2,
-                title: cache.titles(of: view.targetSet).title(of:))
+                title: reader.titles(of: view.targetSet).title(of:))
         }
         latest.withLock { $0 = summary }
         matched = (view.targetSet.revision, .now)

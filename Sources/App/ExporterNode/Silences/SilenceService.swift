@@ -14,17 +14,17 @@ struct SilenceService: Service {
     let board: SilenceBoard
     let alerts: AlertService
     private let driver: NodeDriver
-    private let titles: TitleCache
+    private let reader: ViewReader
     private let logger: Logger
 
     private static let interval: Duration = .seconds(5)
     /// A warning is logged after this many failed reads in a row. A restart of Alertmanager causes fewer.
     private static let lastingFailures: Int = 6
 
-    init(_ alerts: AlertService, driver: NodeDriver, titles: TitleCache, logger: Logger) {
+    init(_ alerts: AlertService, driver: NodeDriver, reader: ViewReader, logger: Logger) {
         self.alerts = alerts
         self.driver = driver
-        self.titles = titles
+        self.reader = reader
         self.logger = logger
         board = SilenceBoard(urls: alerts.settings.alertmanagers)
     }
@@ -42,7 +42,7 @@ struct SilenceService: Service {
     }
 
     func match() async {
-        if let sender = alerts.sender { await board.match(driver.snapshot.view, sender: sender, listed: listed, titles: titles) }
+        if let sender = alerts.sender { await board.match(driver.snapshot.view, sender: sender, listed: listed, reader: reader) }
     }
 
     var listed: [Alert] { alerts.board.with { delivery, _ in delivery.listed } }

@@ -107,10 +107,12 @@ public struct TargetFilter: Equatable, Sendable {
     func matches(_ target: Target, _ state: TargetState, _ warnings: TargetWarnings) -> Bool {
         guard (takesWarnings ? !warnings.isEmpty : states.isEmpty) || states.contains(state) else { return false }
         guard TargetSelector(labels).matches(target) else { return false }
-        // Search the masked address. Otherwise any client could find out a token in it, letter by letter.
+        guard !words.isEmpty else { return true }
+        // Search only what is published. Otherwise any client could find out a token, letter by letter.
+        let shown: PublishedTarget = PublishedTarget(target)
         return words.allSatisfy { word in
-            target.name.contains(lowercase: word) || Redaction.text(target.address).contains(lowercase: word)
-                || target.labels.contains { $0.value.contains(lowercase: word) }
+            shown.name.contains(lowercase: word) || shown.address.contains(lowercase: word)
+                || shown.labels.contains { $0.value.contains(lowercase: word) }
         }
     }
 }
