@@ -10,18 +10,15 @@ extension Documents {
     package func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?)
         -> TargetDetailDocument
     {
-        let overview = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-        let titles: TargetTitles = reader.titles(of: view.targetSet)
-        var detail = TargetDetailDocument(
-            kind: "target",
-            target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses, dependents(in: view)))
+        let status: TargetStatus = reader.reading(of: view)[position]
+        let target: Target = status.target
+        var detail = TargetDetailDocument(kind: "target", target: document(status, view, view.proberLosses, dependents(in: view)))
         detail.module = detail.target.module
-        detail.history = history(of: UInt64(view.targetSet.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
-        detail.planned = nextPlan(in: view) { $0.covers(view.targetSet.targets[position]) }
-        detail.hold = view.hold(ofTargetAt: position)
-        let target: Target = view.targetSet.targets[position]
+        detail.history = history(of: UInt64(status.id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
+        detail.planned = nextPlan(in: view) { $0.covers(target) }
+        detail.hold = view.hold(of: status)
         if target.hasChecks {
-            detail.checks = target.checkLabels.map { "\($0.name): \($0.value)" }
+            detail.checks = status.published.checks.map { "\($0.name): \($0.value)" }
             detail.hint =
                 view.targetSet.hasWaitingChecks
                 ? "Its checks take effect once the cluster has a leader." : explainer?.ignoredChecks(of: target)
@@ -37,7 +34,7 @@ extension Documents {
         detail.traffic = TrafficDocument(estimating.map { ($0.requestsPerDay, $0.bytesPerDay) }, of: detail.probers.count)
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
         detail.certificateNote = detail.probers.first { $0.certificateExpires == detail.certificateExpires }?.certificateNote
-        if overview.warnings[position].contains(.fallback) {
+        if status.warnings.contains(.fallback) {
             detail.fallback = measurements.values.first { !$0.fallback.isEmpty }.map { "It \($0.fallback)." }
         }
         return detail

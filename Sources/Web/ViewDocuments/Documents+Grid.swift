@@ -4,23 +4,23 @@ package import StatusDocuments
 extension Documents {
     package func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
         var document = TargetGridDocument()
-        guard let time = view.clusterTime else { return document }
-        let targets = view.targetSet.targets
-        let overview = TargetSetOverview(view.targetSet, at: time)
-        let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
-        let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
-        let titles: TargetTitles = reader.titles(of: view.targetSet)
+        guard view.clusterTime != nil else { return document }
+        let reading: ViewReading = reader.reading(of: view)
+        let names: [String] = reading.map(\.name)
+        let positions: [Int] = reading.overview.positions(matching: question.filter).sorted { names[$0] < names[$1] }
+        let shown: [TargetStatus] = positions.map { reading[$0] }
+        let groups = Dictionary(grouping: shown) { question.group.flatMap($0.published.label) ?? "" }
         document.revision = view.targetSet.revision
-        document.total = positions.count
-        document.labels = Set(targets.lazy.flatMap(\.labels).map(\.name)).sorted()
+        document.total = shown.count
+        document.labels = Set(reading.lazy.flatMap(\.published.labels).map(\.name)).sorted()
         document.groups = groups.sorted { !$0.key.isEmpty && ($1.key.isEmpty || $0.key < $1.key) }.map { value, members in
             var group: TargetGridDocument.Group = TargetGridDocument.Group(
-                value: value, names: members.map { targets[$0].name }, states: String(members.map { overview.states[$0].letter }))
-            if members.contains(where: { titles.title(at: $0) != nil }) { group.titles = members.map { titles.all[$0] } }
-            let warned: [Int] = members.indices.filter { !overview.warnings[members[$0]].isEmpty }
+                value: value, names: members.map(\.name), states: String(members.map(\.state.letter)))
+            if members.contains(where: { $0.distinctTitle != nil }) { group.titles = members.map(\.title) }
+            let warned: [Int] = members.indices.filter { !members[$0].warnings.isEmpty }
             if !warned.isEmpty { group.warned = warned }
-            if question.wantsLastDay, positions.count <= TargetGridDocument.mostLastDays, view.uptime != nil {
-                group.lastDays = members.compactMap { LastDayDocument(ofTargetAt: $0, view) }
+            if question.wantsLastDay, shown.count <= TargetGridDocument.mostLastDays, view.uptime != nil {
+                group.lastDays = members.compactMap { LastDayDocument($0, view) }
             }
             return group
         }

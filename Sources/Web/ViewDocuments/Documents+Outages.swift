@@ -11,10 +11,10 @@ extension Documents {
         return Dictionary(uniqueKeysWithValues: zip(open.targets.map(\.position), open.waiting(in: view.targetSet)).filter { !$1.isEmpty })
     }
 
-    func page(ofTargetAt position: Int, _ view: ClusterHealthView, _ titles: TargetTitles, dependents: Int? = nil) -> PageDocument? {
+    func page(of status: TargetStatus, _ view: ClusterHealthView, dependents: Int? = nil) -> PageDocument? {
         var document: PageDocument? = page(
-            of: view.outage(ofTargetAt: position), parent: view.targetSet.dependencies.parent(of: position).map { titles.all[$0] },
-            ownHold: view.targetSet.rows[position].isUp == true ? nil : view.targetSet.ownHolds.text(at: position))
+            of: status.outage, parent: status.parent?.title,
+            ownHold: status.wasUp == true ? nil : view.targetSet.ownHolds.text(at: status.position))
         guard let dependents else { return document }
         document?.waitingTargets = dependents
         document?.text = "\(Words.number(dependents)) \(dependents == 1 ? "target waits" : "targets wait") behind it."
@@ -53,22 +53,18 @@ extension OwnHolds {
 
 extension ClusterHealthView {
     /// Describes how long the target must be down before it alerts, according to its label `quorum_alert_for`. Nil without the label.
-    func hold(ofTargetAt position: Int) -> String? {
-        guard targetSet.targets[position].label(OwnHolds.label) != nil else { return nil }
-        guard let own = targetSet.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
+    func hold(of status: TargetStatus) -> String? {
+        guard status.target.label(OwnHolds.label) != nil else { return nil }
+        guard let own = targetSet.ownHolds.text(at: status.position) else {
+            return "--alert.for, because the label \(OwnHolds.label) is invalid"
+        }
         return "\(own) before it pages"
     }
+}
 
-    /// When and why a target went down; nil if the target is not down. Both values normally come from its `Outage`. A target that failed
-    /// during maintenance has no `Outage`, so its row in the target set is used instead.
-    func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
-        guard let problem = targetSet.rows[position].problem else { return nil }
-        return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (targetSet.rows[position].sinceWall, problem.label)
-    }
-
-    func presentCause(ofTargetAt position: Int, own: PresentCause?) -> PresentCause? {
-        let isInMaintenance: Bool = clusterTime.flatMap { targetSet.maintenance(of: targetSet.rows[position].id, at: $0) } != nil
-        let outage: Outage.Details? = isInMaintenance ? nil : outage(ofTargetAt: position)
+extension TargetStatus {
+    func presentCause(own: PresentCause?) -> PresentCause? {
+        let outage: Outage.Details? = state == .maintenance ? nil : self.outage
         return PresentCause(agreed: outage?.lastReason, respondsAgain: outage?.respondsAgain ?? false, own: own)
     }
 }

@@ -8,7 +8,7 @@ extension Documents {
     /// The planned maintenance within the scope; nil if nothing is planned.
     func plannedMaintenance(_ view: ClusterHealthView, _ scope: TargetScope?) -> [PlannedMaintenanceDocument]? {
         let all: [PlannedMaintenanceDocument] = view.targetSet.schedule.plans
-            .filter { $0.start < $0.end && scope?.includes($0, in: view.targetSet) != false }.map { document($0, view) }
+            .filter { $0.start < $0.end && scope?.includes($0) != false }.map { document($0, view) }
         return all.isEmpty ? nil : all
     }
 

@@ -1,5 +1,4 @@
 package import ClusterHealth
-import Diagnostics
 import RaftCore
 package import StatusDocuments
 import WatchList
@@ -9,35 +8,35 @@ extension Documents {
     ///
     /// - Complexity: O(targets), with a small constant.
     func targetsSummary(_ view: ClusterHealthView, _ scope: TargetScope? = nil) -> TargetsSummaryDocument? {
-        guard view.targetSet.hasHadTargets, let time = view.clusterTime else { return nil }
-        let scope: TargetScope = scope ?? TargetScope([], in: view.targetSet)
-        let overview = TargetSetOverview(view.targetSet, at: time)
+        guard view.targetSet.hasHadTargets, view.clusterTime != nil else { return nil }
+        let reading: ViewReading = reader.reading(of: view)
+        let scope: TargetScope = scope ?? TargetScope([], in: reading)
+        let overview: TargetSetOverview = reading.overview
         let limit = TargetsSummaryDocument.maximumItems
         func count(_ state: TargetState) -> Int {
-            scope.labels.isEmpty ? overview.count(state) : scope.positions.count(where: { overview.states[$0] == state })
+            scope.labels.isEmpty ? overview.count(state) : scope.positions.count(where: { reading[$0].state == state })
         }
-        let down = count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down], labels: scope.labels)).prefix(limit)
-        let titles: TargetTitles = reader.titles(of: view.targetSet)
+        let filter: TargetFilter = TargetFilter(states: [.down], labels: scope.labels)
+        let down: [TargetStatus] = count(.down) == 0 ? [] : overview.positions(matching: filter).prefix(limit).map { reading[$0] }
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
-            counts: counts(count), isBlind: view.targetSet.isBlind, down: down.map { view.targetSet.targets[$0].name },
-            groups: scope.explanation(overview).prefix(limit).map { document($0, view) },
+            counts: counts(count), isBlind: reading.isBlind, down: down.map(\.name),
+            groups: scope.explanation.prefix(limit).map { document($0, reading) },
             list: view.targetSet.list.map { list in
                 TargetListMarkDocument(
                     digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
             },
             revision: view.targetSet.revision)
         summary.scope = scope.words
-        if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
+        if down.contains(where: { $0.distinctTitle != nil }) { summary.downTitles = down.map(\.title) }
         if overview.isMost(overview.count(.down)) { summary.isMostDown = true }
-        summary.namedProbers = NamedProbersDocument(view, scope, titles: titles.all)
+        summary.namedProbers = NamedProbersDocument(reading, scope)
         if view.targetSet.hasWaitingChecks { summary.hasWaitingChecks = true }
-        let warned: [Int] = scope.positions.filter { !overview.warnings[$0].isEmpty }
+        let warned: [TargetStatus] = reading.troubled.map { reading[$0] }.filter { !$0.warnings.isEmpty && scope.contains($0.position) }
         guard !warned.isEmpty else { return summary }
         summary.counts.warning = warned.count
         summary.warnings = TargetWarnings.kinds.compactMap { kind, label in
-            let positions: [Int] = warned.filter { overview.warnings[$0].contains(kind) }
-            return positions.isEmpty
-                ? nil : WarningDocument(kind: label, count: positions.count, titles: positions.prefix(limit).map { titles.all[$0] })
+            let some: [TargetStatus] = warned.filter { $0.warnings.contains(kind) }
+            return some.isEmpty ? nil : WarningDocument(kind: label, count: some.count, titles: some.prefix(limit).map(\.title))
         }
         return summary
     }
@@ -48,42 +47,39 @@ extension Documents {
     package func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?, serveLimit: Duration? = nil)
         -> TargetsDocument
     {
+        let reading: ViewReading = reader.reading(of: view)
         var document = TargetsDocument(
-            ageSeconds: age.map { $0 / .seconds(1) }, isStale: freshness.isStale(age, serveLimit: serveLimit),
-            isBlind: view.targetSet.isBlind,
-            total: 0,
-            targets: [])
-        guard let time = view.clusterTime else { return document }
-        let overview = TargetSetOverview(view.targetSet, at: time)
+            ageSeconds: age.map { $0 / .seconds(1) }, isStale: freshness.isStale(age, serveLimit: serveLimit), isBlind: reading.isBlind,
+            total: 0, targets: [])
+        guard view.clusterTime != nil else { return document }
+        let overview: TargetSetOverview = reading.overview
         var positions = overview.positions(matching: question.filter)
         let dependents: [Int: [Int]] = dependents(in: view)
         if let parent = question.behind {
-            positions = positions.filter(Set(dependents.first { view.targetSet.targets[$0.key].name == parent }?.value ?? []).contains)
+            positions = positions.filter(Set(dependents.first { reading[$0.key].name == parent }?.value ?? []).contains)
         }
         document.total = positions.count
         if let name = question.group {
-            document.groups = overview.groups(of: positions, by: name).prefix(question.limit).map { self.document($0, view) }
+            document.groups = overview.groups(of: positions, by: name).prefix(question.limit).map { self.document($0, reading) }
             return document
         }
         if question.isFolded {
             let behind: Set<Int> = Set(positions.flatMap { dependents[$0] ?? [] })
             positions.removeAll(where: behind.contains)
-            let outages = foldOutages(&positions, overview, view, apart: behind.union(dependents.keys)).prefix(question.limit)
+            let outages = foldOutages(&positions, reading, apart: behind.union(dependents.keys)).prefix(question.limit)
             let maintained = overview.groups(overview.inMaintenance, with: .maintenance, at: positions)
             positions = overview.positions(positions, without: .maintenance, of: maintained)
             let others = maintained.prefix(question.limit - outages.count).map { group in
-                var document = self.document(group, view)
-                document.maintenance = maintenance(of: group.label, view)
+                var document = self.document(group, reading)
+                document.maintenance = maintenance(of: group.label, reading)
                 return document
             }
             document.groups = Array(outages) + others
         }
-        let resumedAt = view.targetsResumedAt
-        let titles: TargetTitles = reader.titles(of: view.targetSet)
         let losses: [ProberLoss] = view.proberLosses
         document.targets = positions.prefix(question.limit).map {
-            var item: TargetDocument = self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
-            if question.wantsLastDay { item.lastDay = LastDayDocument(ofTargetAt: $0, view) }
+            var item: TargetDocument = self.document(reading[$0], view, losses, dependents)
+            if question.wantsLastDay { item.lastDay = LastDayDocument(reading[$0], view) }
             return item
         }
         if document.isStale {
@@ -114,35 +110,28 @@ extension Documents {
         }
     }
 
-    func document(
-        at position: Int, _ overview: TargetSetOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
-        _ losses: [ProberLoss], _ dependents: [Int: [Int]] = [:]
-    ) -> TargetDocument {
-        let row = view.targetSet.rows[position]
-        let target = view.targetSet.targets[position]
-        let state = overview.states[position]
-        let isUp = view.targetSet.isBlind || row.hasNoData ? nil : row.isUp
-        let maintenance = view.clusterTime.flatMap { view.targetSet.maintenance(of: row.id, at: $0) }
-        let failure: (since: WallTime, reason: String)? = isUp == false ? view.failure(ofTargetAt: position) : nil
+    func document(_ status: TargetStatus, _ view: ClusterHealthView, _ losses: [ProberLoss], _ dependents: [Int: [Int]]) -> TargetDocument {
+        let target: Target = status.target
+        let published: PublishedTarget = status.published
+        let reason: String? = status.failure?.reason
         var item = TargetDocument(
-            name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
-            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(failure?.since ?? row.shownSince(resumedAt: resumed)),
-            reason: failure?.reason,
-            isFlapping: view.clusterTime.map(row.isFlapping) ?? false,
+            name: published.name, address: published.address, probe: target.probe.label, labels: document(published.labels),
+            state: status.state.asMemberState.label, isUp: status.isUp, since: status.since.map(timestamp), reason: reason,
+            isFlapping: status.isFlapping,
             transitions: [
-                TransitionCountDocument(to: TargetState.up.label, count: UInt64(row.timesUp)),
-                TransitionCountDocument(to: TargetState.down.label, count: UInt64(row.timesDown)),
+                TransitionCountDocument(to: MemberState.up.label, count: UInt64(status.timesUp)),
+                TransitionCountDocument(to: MemberState.down.label, count: UInt64(status.timesDown)),
             ],
-            maintenance: maintenance.flatMap { document($0, view) })
-        item.title = titles.title(at: position)
-        item.cause = failure.flatMap { view.presentCause(ofTargetAt: position, own: explainer?.causes()(row.id))?.text(first: $0.reason) }
-        item.page = page(ofTargetAt: position, view, titles, dependents: dependents[position]?.count)
-        if case let warnings = overview.warnings[position], !warnings.isEmpty {
+            maintenance: status.maintenance.flatMap { document($0, view) })
+        item.title = status.distinctTitle
+        item.cause = reason.flatMap { status.presentCause(own: explainer?.causes()(status.id))?.text(first: $0) }
+        item.page = page(of: status, view, dependents: dependents[status.position]?.count)
+        if case let warnings = status.warnings, !warnings.isEmpty {
             item.warnings = warnings.labels
-            item.warningText = view.wallTime.flatMap { explainer?.text(of: warnings, target, id: row.id, at: $0) }
+            item.warningText = view.wallTime.flatMap { explainer?.text(of: warnings, target, id: status.id, at: $0) }
         }
-        explainer?.explain(&item, target, id: row.id, isProbedHere: view.targetSet.isProbed(at: position, by: own.name))
-        if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
+        explainer?.explain(&item, target, id: status.id, isProbedHere: view.targetSet.isProbed(at: status.position, by: own.name))
+        if status.isUp == nil, let loss = losses.first(where: { $0.positions.position(of: status.position) != nil }) {
             item.detail = "too few probers: \(loss.missing)"
             item.phases = nil
         }
@@ -150,54 +139,43 @@ extension Documents {
     }
 
     /// Takes the targets that went down together out of `positions`, and returns their groups.
-    private func foldOutages(_ positions: inout [Int], _ overview: TargetSetOverview, _ view: ClusterHealthView, apart: Set<Int>)
-        -> [TargetGroupDocument]
-    {
-        let targetSet = overview.targetSet
-        let groups = overview.explanation
+    private func foldOutages(_ positions: inout [Int], _ reading: ViewReading, apart: Set<Int>) -> [TargetGroupDocument] {
+        let groups = reading.overview.explanation
         guard let name = groups.first?.label.name else { return [] }
-        let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down && !apart.contains($0) }) {
-            position in
-            targetSet.targets[position].label(name)
-        }
+        let down = Dictionary(grouping: reading.filter { $0.state == .down && !apart.contains($0.position) }) { $0.target.label(name) }
         var listed = Set(positions)
         defer { positions = positions.filter(listed.contains) }
         return groups.compactMap { group in
-            guard let outage = SharedOutage(among: down[group.label.value] ?? [], in: view), !listed.isDisjoint(with: outage.positions)
-            else { return nil }
-            listed.subtract(outage.positions)
-            var item = document(group, view)
+            guard let outage = SharedOutage(among: down[group.label.value] ?? []) else { return nil }
+            let together: [Int] = outage.targets.map(\.position)
+            guard !listed.isDisjoint(with: together) else { return nil }
+            listed.subtract(together)
+            var item = document(group, reading)
             item.since = timestamp(outage.since)
             item.reason = outage.reasons.first
-            if outage.positions.count < item.counts.down { item.together = outage.positions.count }
+            if together.count < item.counts.down { item.together = together.count }
             if outage.reasons.count > 1 { item.reasons = outage.reasons }
             if let first = item.reason, let cause = explainer?.causes() {
-                let seen: [PresentCause] = outage.positions.compactMap {
-                    view.presentCause(ofTargetAt: $0, own: cause(targetSet.rows[$0].id))
-                }
+                let seen: [PresentCause] = outage.targets.compactMap { $0.presentCause(own: cause($0.id)) }
                 let common: PresentCause? = seen.allSatisfy { $0 == seen.first } ? seen.first : nil
                 let present: PresentCause? = PresentCause(among: seen.map(\.reason), first: first, own: common)
                 item.cause = present?.text(first: first)
             }
-            let titles: TargetTitles = reader.titles(of: targetSet)
-            let pages: [PageDocument?] = outage.positions.map { page(ofTargetAt: $0, view, titles) }
+            let pages: [PageDocument?] = outage.targets.map { page(of: $0, reading.view) }
             if pages.allSatisfy({ $0?.reason != nil && $0 == pages[0] }) { item.page = pages[0] }
             return item
         }
     }
 
     /// The maintenance that all targets with a label have in common.
-    private func maintenance(of label: Target.Label, _ view: ClusterHealthView) -> MaintenanceDocument? {
-        let targetSet = view.targetSet
-        let all = targetSet.maintained.filter { item in
-            targetSet.position(of: item.target).map { targetSet.targets[$0].labels.contains(label) } ?? false
-        }
+    private func maintenance(of label: Target.Label, _ reading: ViewReading) -> MaintenanceDocument? {
+        let all = reading.view.targetSet.maintained.filter { reading.status(of: $0.target)?.target.labels.contains(label) ?? false }
         guard let first = all.first?.maintenance, all.allSatisfy({ $0.maintenance == first }) else { return nil }
-        return document(first, view)
+        return document(first, reading.view)
     }
 
-    private func document(_ group: TargetGroup, _ view: ClusterHealthView) -> TargetGroupDocument {
-        let typical: (since: WallTime, reason: String)? = group.typical.flatMap(view.failure(ofTargetAt:))
+    private func document(_ group: TargetGroup, _ reading: ViewReading) -> TargetGroupDocument {
+        let typical: (since: WallTime, reason: String)? = group.typical.flatMap { reading[$0].failure }
         return TargetGroupDocument(
             label: group.label.name, value: group.label.value, counts: counts(group.count),
             since: typical.map { timestamp($0.since) }, reason: typical?.reason)
@@ -281,18 +259,6 @@ package struct TargetsQuestion: Equatable, Sendable {
             }
         }
         return states
-    }
-}
-
-extension TargetState {
-    /// The state's name in the API. As in `MemberState`, flapping is not a separate state.
-    fileprivate var label: String {
-        switch self {
-        case .down: MemberState.down.label
-        case .unknown: MemberState.unknown.label
-        case .maintenance: MemberState.maintenance.label
-        case .up, .flapping: MemberState.up.label
-        }
     }
 }
 

@@ -8,11 +8,10 @@ extension Documents {
         _ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder(),
         listsOutages: Bool = false
     ) -> UptimeDocument? {
-        guard let history = view.uptime, let time = view.clusterTime, let wall = view.wallTime else { return nil }
-        let targetSet: TargetSet = view.targetSet
+        guard let history = view.uptime, view.clusterTime != nil, let wall = view.wallTime else { return nil }
+        let reading: ViewReading = reader.reading(of: view)
         let ages: Range<Int64> = period.ages(at: wall)
-        let positions = TargetSetOverview(targetSet, at: time).positions(matching: question.filter)
-        let titles: TargetTitles = reader.titles(of: targetSet)
+        let positions = reading.overview.positions(matching: question.filter)
         let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
         var all = UptimeTotals()
         var covered: Int64 = 0
@@ -20,27 +19,25 @@ extension Documents {
         var targets: [Sum] = []
         var outages: LongestOutages = LongestOutages(ages: ages, wall: wall)
         for position in positions {
-            let id: TargetID = targetSet.rows[position].id
+            let status: TargetStatus = reading[position]
+            let id: TargetID = status.id
             let totals = history.targets.totals(of: UInt64(id.rawValue), ages: ages)
             all += totals
-            if listsOutages, totals.down > 0 {
-                outages.add(history.targets.outages(of: UInt64(id.rawValue)), of: position, totals: totals)
-            }
+            if listsOutages, totals.down > 0 { outages.add(status.outages, of: position, totals: totals) }
             covered = max(covered, totals.length)
             if let label = question.group {
-                let value: String = targetSet.targets[position].value(ofLabel: label)
+                let value: String = status.published.label(label) ?? ""
                 groups[value, default: Sum(name: value)].add(totals)
             } else {
-                let name: String = targetSet.targets[position].name
                 targets.append(
-                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: latency?(id), position: position))
+                    Sum(name: status.name, totals: totals, title: status.distinctTitle, latency: latency?(id), position: position))
             }
         }
         var document = UptimeDocument(window: "", total: positions.count, uptime: UptimeTotalsDocument(all))
         let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
             .prefix(question.limit).map { sum in
                 var row: UptimeDocument.Row = sum.row(isGroup: question.group != nil)
-                if question.wantsLastDay { row.lastDay = sum.position.flatMap { LastDayDocument(ofTargetAt: $0, view) } }
+                if question.wantsLastDay { row.lastDay = sum.position.flatMap { LastDayDocument(reading[$0], view) } }
                 return row
             }
         if question.group == nil {
@@ -50,7 +47,7 @@ extension Documents {
             document.groups = worst
         }
         if listsOutages {
-            document.longestOutages = outages.rows { titles.all[$0] }
+            document.longestOutages = outages.rows { reading[$0].title }
             document.targetsWithLostOutages = outages.incompleteTargets
         }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, ages: ages)) }

@@ -5,9 +5,9 @@ extension LastDayDocument {
     private static let slotMilliseconds: Int64 = 30 * 60_000
 
     /// Describes the target's last 24 hours. Returns nil while the view has no history.
-    init?(ofTargetAt position: Int, _ view: ClusterHealthView) {
+    init?(_ status: TargetStatus, _ view: ClusterHealthView) {
         guard let ledger = view.uptime?.targets else { return nil }
-        let id: UInt64 = UInt64(view.targetSet.rows[position].id.rawValue)
+        let id: UInt64 = UInt64(status.id.rawValue)
         let day: UptimeTotals = ledger.totals(of: id, last: UptimeWindow.day.milliseconds)
         let slots: String = Self.slots(0..<UptimeWindow.day.milliseconds / Self.slotMilliseconds, day) { slots in
             ledger.totals(of: id, ages: slots.lowerBound * Self.slotMilliseconds..<slots.upperBound * Self.slotMilliseconds)

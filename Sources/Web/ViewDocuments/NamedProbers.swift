@@ -8,7 +8,8 @@ import StatusDocuments
 extension NamedProbersDocument {
     /// Summarises the probers that targets name with `quorum_probers`. Returns nil if no target has that label. `scope` limits only the
     /// reports of missing probers, because the failure tolerance applies to the whole cluster.
-    init?(_ view: ClusterHealthView, _ scope: TargetScope, titles: [String]) {
+    init?(_ reading: ViewReading, _ scope: TargetScope) {
+        let view: ClusterHealthView = reading.view
         guard view.targetSet.hasNamedProbers || view.targetSet.hasWaitingProbers else { return nil }
         self.init()
         isWaiting = view.targetSet.hasWaitingProbers
@@ -20,14 +21,15 @@ extension NamedProbersDocument {
             guard tolerance == 0 else { continue }
             dependent += coverage.group.positions.count
             let shown: [String] = dependentTitles ?? []
-            dependentTitles = shown + coverage.group.positions.prefix(TargetTolerance.maximumExamples - shown.count).map { titles[$0] }
+            let further: ArraySlice<Int> = coverage.group.positions.prefix(TargetTolerance.maximumExamples - shown.count)
+            dependentTitles = shown + further.map { reading[$0].title }
             indispensable = Set(indispensable + (healthy.count < coverage.fewest ? coverage.present : healthy)).sorted()
         }
         notVoters = Array(Set(named.flatMap(\.absent)).sorted().prefix(TargetsSummaryDocument.maximumItems))
         let all: [ProberLoss] = view.proberLosses.compactMap { $0.among(scope.contains) }
         unknown = all.reduce(0) { $0 + $1.positions.count }
         losses = (all.filter { !$0.isPlanned } + all.filter(\.isPlanned)).prefix(TargetsSummaryDocument.maximumItems).map { loss in
-            Loss(probers: loss.probers, missing: loss.missing, titles: loss.titles { titles[$0] }, planned: loss.isPlanned)
+            Loss(probers: loss.probers, missing: loss.missing, titles: loss.titles { reading[$0].title }, planned: loss.isPlanned)
         }
     }
 }

@@ -2,8 +2,7 @@ import ClusterHealth
 
 /// The targets of a group that went down at about the same time for the same cause, so that one row can stand for them.
 struct SharedOutage {
-    /// The targets' positions in the target set.
-    let positions: [Int]
+    let targets: [TargetStatus]
     let since: WallTime
     /// The reasons why the targets are down, the most frequent first.
     let reasons: [String]
@@ -15,29 +14,26 @@ struct SharedOutage {
     private static let noResponse: [TargetProblem.Kind] = [.silent, .unreachable, .refused, .closed]
 
     /// Finds the largest shared outage among targets that are down; nil when too few have anything in common.
-    init?(among down: [Int], in view: ClusterHealthView) {
-        let targetSet: TargetSet = view.targetSet
-        let byCause = Dictionary(grouping: down) { position in
-            targetSet.rows[position].problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? ""
-        }
-        let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value, targetSet) }
+    init?(among down: [TargetStatus]) {
+        let byCause = Dictionary(grouping: down) { $0.problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? "" }
+        let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value) }
         guard let largest = candidates.max(by: { $0.count < $1.count }), largest.count >= Self.fewest,
-            let middle = view.failure(ofTargetAt: largest[largest.count / 2])
+            let middle = largest[largest.count / 2].failure
         else { return nil }
-        positions = largest
+        targets = largest
         since = middle.since
-        let counts = Dictionary(largest.compactMap { view.failure(ofTargetAt: $0).map { ($0.reason, 1) } }, uniquingKeysWith: +)
+        let counts = Dictionary(largest.compactMap { $0.failure.map { ($0.reason, 1) } }, uniquingKeysWith: +)
         reasons = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
     }
 
-    private static func aroundMedian(_ positions: [Int], _ targetSet: TargetSet) -> [Int] {
-        let sorted = positions.sorted { targetSet.rows[$0].since < targetSet.rows[$1].since }
+    private static func aroundMedian(_ targets: [TargetStatus]) -> [TargetStatus] {
+        let sorted = targets.sorted { $0.verdictAt < $1.verdictAt }
         let middle = sorted[sorted.count / 2]
-        let median = targetSet.rows[middle].since.milliseconds
-        let spread = targetSet.targets[middle].intervalMilliseconds
-        return sorted.filter { position in
-            let time = targetSet.rows[position].since.milliseconds
-            let allowed = max(spreadMilliseconds, spread, targetSet.targets[position].intervalMilliseconds)
+        let median = middle.verdictAt.milliseconds
+        let spread = middle.target.intervalMilliseconds
+        return sorted.filter { status in
+            let time = status.verdictAt.milliseconds
+            let allowed = max(spreadMilliseconds, spread, status.target.intervalMilliseconds)
             return max(time, median) - min(time, median) <= UInt64(allowed)
         }
     }

@@ -5,12 +5,13 @@ package struct TargetScope {
     let labels: [Target.Label]
     /// The positions of the scope's targets in the target set, in ascending order.
     let positions: [Int]
+    private let reading: ViewReading
 
-    package init(_ labels: [Target.Label], in targetSet: TargetSet) {
+    package init(_ labels: [Target.Label], in reading: ViewReading) {
         let selector: TargetSelector = TargetSelector(labels)
         self.labels = labels
-        positions =
-            labels.isEmpty ? Array(targetSet.targets.indices) : targetSet.targets.indices.filter { selector.matches(targetSet.targets[$0]) }
+        self.reading = reading
+        positions = labels.isEmpty ? Array(reading.indices) : reading.indices.filter { selector.matches(reading[$0].target) }
     }
 
     /// The scope's labels as text, such as `env=prod, team=db`; nil for all targets.
@@ -19,22 +20,22 @@ package struct TargetScope {
     func contains(_ position: Int) -> Bool { labels.isEmpty || positions.position(of: position) != nil }
 
     /// The names of the scope's targets and of all members; nil if the scope has no labels, and so includes everything.
-    package func names(in view: ClusterHealthView) -> Set<String>? {
-        labels.isEmpty ? nil : Set(positions.map { view.targetSet.targets[$0].name } + view.rows.map { $1.name })
+    package var names: Set<String>? {
+        labels.isEmpty ? nil : Set(positions.map { reading[$0].name } + reading.view.rows.map { $1.name })
     }
 
     /// Whether a maintenance plan concerns this scope. A member's maintenance concerns every scope.
-    func includes(_ plan: MaintenancePlan, in targetSet: TargetSet) -> Bool {
+    func includes(_ plan: MaintenancePlan) -> Bool {
         if case .member = plan.subject { return true }
-        return labels.isEmpty || positions.contains { plan.covers(targetSet.targets[$0]) }
+        return labels.isEmpty || positions.contains { plan.covers(reading[$0].target) }
     }
 
     /// The label groups that explain which targets of the scope are down. Each group counts only targets within the scope.
-    func explanation(_ overview: TargetSetOverview) -> [TargetGroup] {
-        let all: [TargetGroup] = overview.explanation
+    var explanation: [TargetGroup] {
+        let all: [TargetGroup] = reading.overview.explanation
         guard !labels.isEmpty, let name = all.first?.label.name else { return all }
         let explaining: Set<String> = Set(all.map(\.label.value))
-        return overview.groups(of: positions, by: name).filter {
+        return reading.overview.groups(of: positions, by: name).filter {
             explaining.contains($0.label.value) && $0.count(.down) >= SharedOutage.fewest && $0.total < positions.count
         }
     }

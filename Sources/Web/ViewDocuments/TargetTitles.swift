@@ -38,9 +38,6 @@ package struct TargetTitles: Sendable {
     /// The title of the named target, or the name itself if the target has been removed.
     package func title(of name: String) -> String { byName[name] ?? name }
 
-    /// The target's title; nil if it equals the target's name.
-    func title(at position: Int) -> String? { all[position] == targets[position].name ? nil : all[position] }
-
     /// Finds the targets that a user's text refers to. Tries exact names first, then titles, and then names and addresses without their
     /// scheme or a suffix such as `#icmp`.
     package func positions(meantBy text: String) -> [Int] {

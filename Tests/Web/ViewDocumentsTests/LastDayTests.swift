@@ -22,10 +22,10 @@ import Testing
         let end: UInt64 = UInt64(try AutumnHistory.wall("12-11T01:00").milliseconds)
         try history.take(.maintain(["old"], Membership.Maintenance(endMilliseconds: end, reason: "")), at: "12-11T00:00")
         for time in ["12-11T01:00", "12-11T12:00"] { try history.apply(TargetSetRound(), at: time) }
-        let day: LastDayDocument = try #require(LastDayDocument(ofTargetAt: 0, history.view))
+        let day: LastDayDocument = try #require(LastDayDocument(ViewReading(history.view)[0], history.view))
         #expect(day.slots == "uu2uuu33332" + up(13) + "mm" + up(22))
         #expect(day.uptime.downSeconds == 127 * 60 && day.uptime.maintenanceSeconds == 3_600 && day.uptime.outages == 2)
-        #expect(LastDayDocument(ofTargetAt: 1, history.view)?.slots == up(48))
+        #expect(LastDayDocument(ViewReading(history.view)[1], history.view)?.slots == up(48))
     }
 
     @Test func `the time before a target was added, and the time without a verdict, are not up`() throws {
@@ -35,7 +35,7 @@ import Testing
         try history.apply(TargetSetRound(change: change), at: "12-11T09:00")
         try history.judge(3, nil, at: "12-11T10:10")
         try history.apply(TargetSetRound(), at: "12-11T12:00")
-        #expect(LastDayDocument(ofTargetAt: 2, history.view)?.slots == String(repeating: "-", count: 42) + "nnnuuu")
+        #expect(LastDayDocument(ViewReading(history.view)[2], history.view)?.slots == String(repeating: "-", count: 42) + "nnnuuu")
     }
 
     @Test(arguments: [true, false]) func `each list has them only on request`(isWanted: Bool) throws {

@@ -201,7 +201,7 @@ import Testing
     @Test func aSummaryCountsAndNamesOnlyTheTargetsOfItsScope() throws {
         let view: ClusterHealthView = try view()
         func summary(_ name: String, _ value: String) throws -> TargetsSummaryDocument {
-            try #require(documents.targetsSummary(view, TargetScope([Target.Label(name: name, value: value)], in: view.targetSet)))
+            try #require(documents.targetsSummary(view, TargetScope([Target.Label(name: name, value: value)], in: ViewReading(view))))
         }
         let healthy: TargetsSummaryDocument = try summary("rack", "r0")
         #expect(healthy.scope == "rack=r0" && healthy.counts == TargetCountsDocument(up: 9, maintenance: 1))

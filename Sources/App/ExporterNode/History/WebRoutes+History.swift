@@ -28,7 +28,7 @@ extension WebRoutes {
         let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
-            let id = view.targetSet.rows[position].id
+            let id = documents.reader.reading(of: view)[position].id
             let asksProbers = request.queryValue("probers") != "false"
             let probers: [NodeID] = view.probers(ofTargetAt: position).voters
             let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil

@@ -56,7 +56,7 @@ struct WebRoutes: Sendable {
     /// The workload of a request for a list of targets.
     func workloadOfTargets(_ request: WebRequest) -> Workload {
         let limit: Int = request.query.compactMap { $0.name == "limit" ? Int($0.value) : nil }.max() ?? 0
-        return Workload(rows: min(limit, driver.snapshot.view.targetSet.rows.count))
+        return Workload(rows: min(limit, driver.snapshot.view.targetSet.targets.count))
     }
 
     // MARK: Scrapes
@@ -190,7 +190,7 @@ struct WebRoutes: Sendable {
         }
         let outcome = await checkLeadership(request)
         let snapshot = picture(outcome)
-        let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.targetSet)
+        let scope: TargetScope = TargetScope(question.filter.labels, in: documents.reader.reading(of: snapshot.view))
         let versions = await facts.peerVersions()
         let isServing: Bool = if case .confirmed = outcome { true } else { false }
         var document = documents.status(
@@ -208,7 +208,7 @@ struct WebRoutes: Sendable {
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document
         if let summary = silences?.summary, !summary.documents.isEmpty {
-            let names: Set<String>? = scope.names(in: snapshot.view)
+            let names: Set<String>? = scope.names
             let silenced: [SilenceDocument] = summary.documents { names?.contains($0) ?? true }
             if !silenced.isEmpty { document.silences = silenced }
         }
