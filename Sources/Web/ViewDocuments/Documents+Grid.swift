@@ -28,11 +28,6 @@ extension Documents {
     }
 }
 
-extension Target {
-    /// The label's value. As in Prometheus, it is empty if the target lacks the label.
-    func value(ofLabel name: String) -> String { label(name) ?? "" }
-}
-
 extension TargetState {
     fileprivate var letter: Character {
         switch self {

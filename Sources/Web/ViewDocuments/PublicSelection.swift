@@ -1,5 +1,4 @@
 package import ClusterHealth
-import Diagnostics
 package import PublicPage
 import RaftCore
 import StatusDocuments
@@ -18,9 +17,9 @@ package struct PublicSelection {
 
     package init(_ targets: [Target]) {
         var untitled: [Int] = []
-        for (position, target) in targets.enumerated() where target.value(ofLabel: "quorum_public").lowercased() == "true" {
+        for (position, target) in targets.enumerated() where target.label("quorum_public")?.lowercased() == "true" {
             if let title = target.chosenTitle {
-                listed.append((DictionaryKey(Redaction.text(target.value(ofLabel: "quorum_group"))), DictionaryKey(title), position))
+                listed.append((DictionaryKey(target.publishedSetting("quorum_group") ?? ""), DictionaryKey(title), position))
             } else {
                 untitled.append(position)
             }
@@ -33,7 +32,7 @@ package struct PublicSelection {
         ]
         warnings = causes.compactMap { positions, cause in
             let more: String = positions.count > 1 ? " and \(positions.count - 1) more" : ""
-            return positions.first.map { "the public page leaves out \(Redaction.text(targets[$0].name))\(more): \(cause)" }
+            return positions.first.map { "the public page leaves out \(PublishedTarget(targets[$0]).linkedName)\(more): \(cause)" }
         }
     }
 
@@ -42,31 +41,30 @@ package struct PublicSelection {
 
     /// Builds the public page's document for the published targets.
     ///
-    /// - Parameter view: the view whose targets were selected.
-    package func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
-        guard let time = view.clusterTime, let wall = view.wallTime else {
+    /// - Parameter reading: that of the view whose targets were selected.
+    package func document(_ reading: ViewReading, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
+        let view: ClusterHealthView = reading.view
+        guard view.clusterTime != nil, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }
         let targetSet: TargetSet = view.targetSet
-        let overview: TargetSetOverview = TargetSetOverview(targetSet, at: time)
         let plans: [MaintenancePlan] = targetSet.schedule.upcoming
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
-            let id: TargetID = targetSet.rows[position].id
-            let own: Target = targetSet.targets[position]
-            let state: TargetState = overview.states[position]
+            let status: TargetStatus = reading[position]
+            let own: Target = status.target
+            let state: TargetState = status.state
             var target: PublicDocument.Target = PublicDocument.Target(title: title.text, group: group.text, state: Self.state(state))
-            target.key = own.label("quorum_key").flatMap { $0.isEmpty ? nil : Redaction.text($0) }
+            target.key = own.publishedSetting("quorum_key").flatMap { $0.isEmpty ? nil : $0 }
             if showsDegraded {
-                target.isDegraded =
-                    state == .flapping || (state == .up && !overview.warnings[position].isDisjoint(with: [.unreliable, .slow]))
+                target.isDegraded = state == .flapping || (state == .up && !status.warnings.isDisjoint(with: [.unreliable, .slow]))
             }
-            target.maintenanceUntil = targetSet.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map {
+            target.maintenanceUntil = status.maintenance.flatMap { view.end(of: $0) }.map {
                 Self.timestamp(Self.end(ofMaintenanceUntil: $0, of: own, in: targetSet.schedule))
             }
             target.plannedMaintenance = plans.lazy.filter { $0.covers(own) }.prefix(Self.maximumPlans).map {
                 PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
             }
-            if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(id.rawValue), in: ledger, at: wall, to: &target) }
+            if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(status.id.rawValue), in: ledger, at: wall, to: &target) }
             return target
         }
         var document: PublicDocument = PublicDocument(

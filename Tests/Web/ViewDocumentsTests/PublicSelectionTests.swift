@@ -14,7 +14,7 @@ import Testing
     private func document(isStale: Bool = false, showsDegraded: Bool = false) throws -> PublicDocument {
         let view = history.view
         return PublicSelection(view.targetSet.targets).document(
-            view, isStale: isStale, staleAfter: .seconds(60), showsDegraded: showsDegraded)
+            ViewReading(view), isStale: isStale, staleAfter: .seconds(60), showsDegraded: showsDegraded)
     }
 
     private mutating func maintainOld(from start: String, to end: String) throws {

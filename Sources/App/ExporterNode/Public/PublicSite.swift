@@ -132,7 +132,7 @@ actor PublicSite {
         let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
         let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
         var document: PublicDocument = selection.document(
-            snapshot.view, isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
+            documents.reader.reading(of: snapshot.view), isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
         document.name = look.name
         document.link = look.link
         document.logo = look.logo.map { _ in "logo" }
