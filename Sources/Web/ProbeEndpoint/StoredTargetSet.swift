@@ -6,7 +6,7 @@ import WireFormat
 /// The target set as of the last entry in a node's store. `/probe` needs it after a restart to obey the label `quorum_probers`, because the
 /// node applies its log only once it has a leader.
 package struct StoredTargetSet: Sendable {
-    private let targetSet: TargetSet
+    private let reading: ViewReading
     private let lastIndex: LogIndex
     private let index: VerdictIndex = VerdictIndex()
 
@@ -18,7 +18,10 @@ package struct StoredTargetSet: Sendable {
         do {
             let saved: SavedState = try SavedState(clusterName: "", memberName: "", stored: stored)
             guard saved.view.targetSet.hasNamedProbers else { return nil }
-            targetSet = saved.view.targetSet
+            // Keep only the target set, because the uptime history is large.
+            reading = ViewReading(
+                ClusterHealthView(
+                    membership: nil, rows: NodeMap(), clusterTime: nil, wallTime: nil, transitions: [], targetSet: saved.view.targetSet))
             lastIndex = saved.position.index
         } catch {
             // Either the store is new, or it has a bad entry, which the replica reports when it applies that entry.
@@ -28,6 +31,6 @@ package struct StoredTargetSet: Sendable {
 
     /// Applies `VerdictIndex.excludes` to the stored target set. Returns nil once the node has applied all stored entries.
     package func excludes(_ member: String, from target: Target, unlessIn snapshot: ReplicaSnapshot) -> Bool? {
-        snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: targetSet) : nil
+        snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: reading) : nil
     }
 }

@@ -13,24 +13,23 @@ package final class VerdictIndex: Sendable {
     ///
     /// Check labels such as `quorum_status` change what a module tests, so a target with such labels normally does not match. An imported
     /// target does match, because its labels come from the same Prometheus job that sends the request.
-    package func verdict(on wanted: Target, in targetSet: TargetSet, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
-        guard !targetSet.isBlind else { return nil }
-        let same: [Int] = positions(of: wanted.address, in: targetSet).filter {
-            targetSet.targets[$0].isProbed(like: wanted) && (targetSet.rows[$0].isImported || !targetSet.targets[$0].hasChecks)
+    package func verdict(on wanted: Target, in reading: ViewReading, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
+        let same: [TargetStatus] = targets(at: wanted.address, in: reading).filter {
+            $0.target.isProbed(like: wanted) && ($0.isImported || !$0.target.hasChecks)
         }
-        let own: [Int] = same.filter { targetSet.isProbed(at: $0, by: member) }
-        for row in (own.isEmpty ? same : own).map({ targetSet.rows[$0] }) where !row.hasNoData && !row.isMissing {
-            if let isUp = row.isUp { return (row.id, isUp, !own.isEmpty) }
+        let own: [TargetStatus] = same.filter { reading.view.targetSet.isProbed(at: $0.position, by: member) }
+        for status in own.isEmpty ? same : own where !status.isMissing {
+            if let isUp = status.isUp { return (status.id, isUp, !own.isEmpty) }
         }
         return nil
     }
 
     /// Returns `wanted` with the checks of the matching imported target, so that the probe's result is the same with and without a verdict.
-    package func addingImportedChecks(to wanted: Target, in targetSet: TargetSet) -> Target {
-        let same: [Target] = positions(of: wanted.address, in: targetSet).map { targetSet.targets[$0] }
-        guard !targetSet.hasWaitingChecks, let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty }) else {
-            return wanted
-        }
+    package func addingImportedChecks(to wanted: Target, in reading: ViewReading) -> Target {
+        let same: [Target] = targets(at: wanted.address, in: reading).map(\.target)
+        guard !reading.view.targetSet.hasWaitingChecks,
+            let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty })
+        else { return wanted }
         var checked: Target = wanted
         checked.labels = imported.checkLabels
         checked.source = imported.source
@@ -39,21 +38,21 @@ package final class VerdictIndex: Sendable {
 
     /// Whether the label `quorum_probers` keeps a node from sending this probe. If no target matches the probe exactly, all targets with
     /// its address decide.
-    package func excludes(_ member: String, from wanted: Target, in targetSet: TargetSet) -> Bool {
-        guard targetSet.hasNamedProbers else { return false }
-        let all: [Int] = positions(of: wanted.address, in: targetSet)
-        let same: [Int] = all.filter { targetSet.targets[$0].isProbed(like: wanted) }
-        return !all.isEmpty && !(same.isEmpty ? all : same).contains { targetSet.isProbed(at: $0, by: member) }
+    package func excludes(_ member: String, from wanted: Target, in reading: ViewReading) -> Bool {
+        guard reading.view.targetSet.hasNamedProbers else { return false }
+        let all: [TargetStatus] = targets(at: wanted.address, in: reading)
+        let same: [TargetStatus] = all.filter { $0.target.isProbed(like: wanted) }
+        return !all.isEmpty && !(same.isEmpty ? all : same).contains { reading.view.targetSet.isProbed(at: $0.position, by: member) }
     }
 
-    private func positions(of address: String, in targetSet: TargetSet) -> [Int] {
+    private func targets(at address: String, in reading: ViewReading) -> [TargetStatus] {
         state.withLock { state in
             // This comparison is normally cheap, because an unchanged target array shares its storage with the cached array.
-            if state.targets != targetSet.targets {
-                state.byAddress = Dictionary(grouping: targetSet.targets.indices) { targetSet.targets[$0].address }
+            if state.targets != reading.view.targetSet.targets {
+                state.byAddress = Dictionary(grouping: reading.indices) { reading[$0].target.address }
             }
-            state.targets = targetSet.targets
-            return state.byAddress[address] ?? []
+            state.targets = reading.view.targetSet.targets
+            return (state.byAddress[address] ?? []).map { reading[$0] }
         }
     }
 }

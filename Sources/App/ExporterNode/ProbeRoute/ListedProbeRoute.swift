@@ -17,15 +17,16 @@ struct ListedProbeRoute: Sendable {
     var route: Route { admin.catchingErrors(of: Route(.get, "/api/v1/probe", handler: probe)) }
 
     private func probe(_ request: WebRequest) async throws -> WebResponse {
-        let targetSet: TargetSet = admin.driver.snapshot.view.targetSet
+        let view: ClusterHealthView = admin.driver.snapshot.view
         let name: String = request.queryValue("target") ?? ""
-        let titles: TargetTitles = TargetTitles(targetSet.targets)
+        let titles: TargetTitles = admin.reader.titles(of: view.targetSet)
         let meant: [Int] = titles.positions(meantBy: name)
         guard meant.count == 1 else {
             let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
             throw HTTPError(404, "not_found", message)
         }
-        let target: Target = targetSet.hasWaitingChecks ? targetSet.targets[meant[0]].withoutChecks : targetSet.targets[meant[0]]
+        let listed: Target = admin.reader.reading(of: view)[meant[0]].target
+        let target: Target = view.targetSet.hasWaitingChecks ? listed.withoutChecks : listed
         var own: ProbeSettings = settings.probes
         own.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(own)

@@ -1,5 +1,4 @@
 package import ClusterHealth
-import Diagnostics
 import NameResolution
 import ProbeHTTP
 import ProbeKinds
@@ -19,7 +18,7 @@ package struct ProbeReport: Codable, Sendable {
     package let conclusion: [String]
 
     package init(_ result: ProbeResult, of target: Target) {
-        document = ProberDocument(name: Redaction.text(target.address), TargetMeasurement(result, isFresh: true))
+        document = ProberDocument(name: target.publishedAddress, TargetMeasurement(result, isFresh: true))
         document.response = result.scene?.response?.lines.map(\.printable)
         rows = [["target", document.name], ["module", target.builtInModule ?? target.module]]
         if let address = result.address { rows.append(["address", address.description]) }

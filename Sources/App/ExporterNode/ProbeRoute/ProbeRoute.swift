@@ -77,10 +77,11 @@ struct ProbeRoute: Service {
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
         let snapshot: ReplicaSnapshot = driver.snapshot
         let own: String = proberName(in: snapshot)
-        if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: snapshot.view.targetSet) {
+        let reading: ViewReading = documents.reader.reading(of: snapshot.view)
+        if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: reading) {
             throw .init(status: 503, text: "This node has no verdict, and the label \(Target.probersLabel) of the target names other nodes")
         }
-        target = index.addingImportedChecks(to: target, in: snapshot.view.targetSet)
+        target = index.addingImportedChecks(to: target, in: reading)
         target.timeoutMilliseconds = query.timeoutMilliseconds
         let timeout: Duration
         switch modules.module(for: target) {
@@ -106,8 +107,9 @@ struct ProbeRoute: Service {
 
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
+        let reading: ViewReading = documents.reader.reading(of: snapshot.view)
         guard !documents.freshness.isStale(snapshot, at: SystemClock.moment()),
-            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.targetSet, at: proberName(in: snapshot))
+            let (id, isUp, isProbedHere) = index.verdict(on: target, in: reading, at: proberName(in: snapshot))
         else { return nil }
         guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }
         let measurements: ProbeMeasurements? = watcher.measurements
