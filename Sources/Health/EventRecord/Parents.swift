@@ -17,14 +17,13 @@ public struct Parents: Sendable {
     /// - Complexity: O(events), unless the list has changed.
     public mutating func marking(_ events: [RecordedEvent], in targetSet: TargetSet) -> [RecordedEvent] {
         // This comparison takes constant time while the list is unchanged, because both arrays then share their storage.
-        if targets != targetSet.targets {
-            let parents: Set<Int> = Set(targetSet.targets.indices.compactMap(targetSet.dependencies.parent(of:)))
-            let named: [(String, Int)] = parents.map {
-                (RecordedEvent.key(targetSet.targets[$0].name), targetSet.dependencies.depth(of: $0))
-            }
+        let hasChanged: Bool = targets != targetSet.targets
+        targets = targetSet.targets
+        if hasChanged {
+            let parents: Set<Int> = Set(targets.indices.compactMap(targetSet.dependencies.parent(of:)))
+            let named: [(String, Int)] = parents.map { (RecordedEvent.key(targets[$0].name), targetSet.dependencies.depth(of: $0)) }
             depths = Dictionary(named, uniquingKeysWith: min)
         }
-        targets = targetSet.targets
         guard !depths.isEmpty else { return events }
         let marked: [(depth: Int?, event: RecordedEvent)] = events.map { event in
             guard event.count == 1, Self.kinds.contains(event.kind), let depth = depths[event.subjects[0]] else { return (nil, event) }

@@ -10,15 +10,19 @@ struct ViewChanges {
     private(set) var movedWhileDown: Set<TargetID>
     private let old: ClusterHealthView
     private let new: ClusterHealthView
+    private let oldReading: ViewReading
+    private let newReading: ViewReading
     /// The time of the events. It is by the leader's clock, so that all nodes record the same time.
     private let time: Int64
 
     private static let ofMember: [String: String?] = ["of": "member"]
 
     /// - Complexity: O(targets) if the target set or a history has changed, and otherwise O(targets in maintenance).
-    init(from old: ClusterHealthView, to new: ClusterHealthView, movedWhileDown: Set<TargetID>) {
-        self.old = old
-        self.new = new
+    init(from oldReading: ViewReading, to newReading: ViewReading, movedWhileDown: Set<TargetID>) {
+        self.oldReading = oldReading
+        self.newReading = newReading
+        old = oldReading.view
+        new = newReading.view
         self.movedWhileDown = movedWhileDown
         time = new.wallTime?.milliseconds ?? 0
         if let gap = new.unwatched.last, gap != old.unwatched.last {
@@ -95,8 +99,8 @@ struct ViewChanges {
     }
 
     private mutating func compareLists() {
-        let before: [Target] = old.targetSet.targets
-        let after: [Target] = new.targetSet.targets
+        let before: [Target] = oldReading.map(\.target)
+        let after: [Target] = newReading.map(\.target)
         var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
         let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
         var changes: [String: [String]] = [:]
@@ -108,9 +112,7 @@ struct ViewChanges {
         }
         for (position, target) in after.enumerated() {
             let namesake: Int? = left.removeValue(forKey: target.name)
-            if let former = namesake ?? twins[position], wasDown(old.targetSet.rows[former]) {
-                movedWhileDown.insert(new.targetSet.rows[position].id)
-            }
+            if let former = namesake ?? twins[position], wasDown(oldReading[former]) { movedWhileDown.insert(newReading[position].id) }
             if namesake == nil, let twin = twins[position] {
                 heirs.append((position, twin))
             } else if let namesake {
@@ -137,32 +139,26 @@ struct ViewChanges {
         for (summary, names) in changes.sorted(by: { $0.key < $1.key }) { add(.list, names, summary) }
     }
 
-    private func wasDown(_ row: TargetRow) -> Bool { row.isUp.map { !$0 } ?? movedWhileDown.contains(row.id) }
+    private func wasDown(_ status: TargetStatus) -> Bool { status.wasUp.map { !$0 } ?? movedWhileDown.contains(status.id) }
 
     /// Adds events for the verdicts that neither open nor close an outage.
     private mutating func compareStates(except told: Set<TargetID>) {
-        if old.targetSet.isBlind != new.targetSet.isBlind {
-            let summary: String = new.targetSet.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
+        if oldReading.isBlind != newReading.isBlind {
+            let summary: String = newReading.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
             events.append(RecordedEvent(.gap, summary, at: time))
         }
-        for position in new.targetSet.rows.indices {
-            let row: TargetRow = new.targetSet.rows[position]
-            guard let former = old.targetSet.position(of: row.id).map({ old.targetSet.rows[$0] }), former != row, !told.contains(row.id)
-            else {
-                continue
-            }
-            let name: String = new.targetSet.targets[position].name
-            let hasOutage: Bool = new.uptime?.targets.outages(of: UInt64(row.id.rawValue)).first.map { $0.end == nil } ?? false
-            let isInMaintenance: Bool = new.clusterTime.flatMap { new.targetSet.maintenance(of: row.id, at: $0) } != nil
-            if let reason = row.problem?.label, isInMaintenance, !hasOutage, !wasDown(former) {
+        for (former, status) in newReading.changes(since: oldReading) where !told.contains(status.id) {
+            let name: String = status.name
+            let hasOutage: Bool = status.outages.first.map { $0.end == nil } ?? false
+            if let reason = status.lastProblem?.label, status.state == .maintenance, !hasOutage, !wasDown(former) {
                 add(.down, [name], "down: \(Words.failure(reason)), during maintenance", fields: ["reason": reason, "maintenance": "true"])
-            } else if row.isUp == true, !hasOutage, wasDown(former) {
+            } else if status.wasUp == true, !hasOutage, wasDown(former) {
                 add(.up, [name], "up")
-            } else if row.hasNoData != former.hasNoData {
-                add(.state, [name], row.hasNoData ? "without data" : "no longer without data")
+            } else if status.isMarkedWithoutData != former.isMarkedWithoutData {
+                add(.state, [name], status.isMarkedWithoutData ? "without data" : "no longer without data")
             }
         }
-        movedWhileDown = movedWhileDown.filter { id in new.targetSet.position(of: id).map { new.targetSet.rows[$0].isUp == nil } ?? false }
+        movedWhileDown = movedWhileDown.filter { id in newReading.status(of: id).map { $0.wasUp == nil } ?? false }
     }
 
     private mutating func compareWarnings() {
@@ -194,7 +190,5 @@ struct ViewChanges {
         for (reason, ids) in byReason.sorted(by: { $0.key < $1.key }) { add(.maintenance, names(of: ids), "in maintenance: \"\(reason)\"") }
     }
 
-    private func names(of ids: [TargetID]) -> [String] {
-        ids.compactMap(new.targetSet.position(of:)).map { new.targetSet.targets[$0].name }
-    }
+    private func names(of ids: [TargetID]) -> [String] { ids.compactMap { newReading.status(of: $0)?.name } }
 }

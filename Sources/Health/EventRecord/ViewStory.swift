@@ -17,8 +17,9 @@ public struct ViewStory: Sendable {
     private var undated: [RecordedEvent] = []
     /// The `ViewChanges.movedWhileDown` of the last entry, for use with the next one.
     private var movedWhileDown: Set<TargetID> = []
-    /// Why the pages of down targets were waiting after the last entry. Nil if that entry was not examined for events.
-    private var waits: PageWaits?
+    /// The reading of the last entry's view, and why the pages of down targets were waiting in it. Nil if that entry was not examined for
+    /// events. The story has readings of its own, because it follows each entry, while the other outlets read only the latest view.
+    private var examined: (reading: ViewReading, waits: PageWaits)?
 
     /// - Parameter toldThrough: the index that the node's previous process had reached, if it is known.
     public init(node: String, toldThrough: LogIndex?) {
@@ -34,16 +35,19 @@ public struct ViewStory: Sendable {
     /// no earlier view to compare. If `index` skips entries, the view came from a snapshot, and the result is a `gap` event.
     public mutating func events(at index: LogIndex, _ view: ClusterHealthView, isReplay: Bool) -> [RecordedEvent] {
         defer { self.last = (index, view) }
-        let formerWaits: PageWaits? = waits.take()
+        let former: (reading: ViewReading, waits: PageWaits)? = examined.take()
         guard let last, index > last.index, isNews(index, isReplay: isReplay) else { return [] }
         let time: Int64 = view.wallTime?.milliseconds ?? 0
         var events: [RecordedEvent]
         if index == last.index.next {
-            let changes: ViewChanges = ViewChanges(from: last.view, to: view, movedWhileDown: movedWhileDown)
+            let old: ViewReading = former?.reading ?? ViewReading(last.view)
+            let new: ViewReading = ViewReading(view, after: old)
+            let changes: ViewChanges = ViewChanges(from: old, to: new, movedWhileDown: movedWhileDown)
             events = changes.events
             movedWhileDown = changes.movedWhileDown
-            waits = PageWaits(view)
-            events += waits?.events(since: formerWaits ?? PageWaits(last.view), in: view, at: time) ?? []
+            let waits: PageWaits = PageWaits(new)
+            events += waits.events(since: former?.waits ?? PageWaits(old), in: new, at: time)
+            examined = (new, waits)
             if view.membership != last.view.membership { undated += exchange(&events, with: []) }
         } else {
             events = [RecordedEvent(.gap, "node \(node) has no record of the decisions during its absence, up to here", at: time)]

@@ -36,7 +36,7 @@ struct TimelineRoute: Sendable {
             if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
                 let meant: [Int] = titles.positions(meantBy: text, in: view)
                 if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
-                query.subject = meant.first.map { view.targetSet.targets[$0].name } ?? text
+                query.subject = meant.first.map { web.documents.reader.reading(of: view)[$0].name } ?? text
                 if meant.isEmpty { advice = "No target or node is called \"\(Redaction.text(text))\" now; \(titles.advice(for: text))" }
             }
         } catch {
