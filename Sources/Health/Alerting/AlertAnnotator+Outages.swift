@@ -7,7 +7,7 @@ extension AlertAnnotator {
     /// the alert was made.
     func position(of alert: Alert) -> Int? {
         let closed: ClosedPage? = alert.name == .serverDown ? closedPage(of: alert) : nil
-        return closed.flatMap { view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: $0.owner))) } ?? firingPosition(of: alert)
+        return closed.flatMap { reading.status(of: TargetID(UInt32(truncatingIfNeeded: $0.owner)))?.position } ?? firingPosition(of: alert)
     }
 
     /// The position of the target of an alert that is still firing.
@@ -15,12 +15,12 @@ extension AlertAnnotator {
         position(named: alert.subject.member) ?? (alert.name == .serverDown ? renamedPosition(of: alert.subject.member) : nil)
     }
 
-    func position(named name: String) -> Int? { byName.position(of: name) { view.targetSet.targets[$0].name }.map { byName[$0] } }
+    func position(named name: String) -> Int? { byName.position(of: name) { reading[$0].name }.map { byName[$0] } }
 
     /// The position of the renamed target whose alert still fires under the former name `member`.
     func renamedPosition(of member: String) -> Int? { renamed.position(of: member, by: \.member).map { renamed[$0].position } }
 
-    func member(of alert: Alert) -> (id: NodeID, value: MemberRow)? { view.rows.first { $1.name == alert.subject.member } }
+    func member(of alert: Alert) -> (id: NodeID, value: MemberRow)? { reading.view.rows.first { $1.name == alert.subject.member } }
 
     /// The current outage of the target or member that an alert reports as down. The alert itself may be about an earlier outage.
     func presentOutage(of alert: Alert) -> Outage.Details? {
@@ -30,8 +30,8 @@ extension AlertAnnotator {
 
     /// The latest outages of the alert's target or member, newest first.
     func history(of alert: Alert) -> [Outage] {
-        if alert.name == .serverDown { return position(of: alert).map(view.outages(ofTargetAt:)) ?? [] }
-        return member(of: alert).flatMap { view.uptime?.nodes.outages(of: $0.id.rawValue) } ?? []
+        if alert.name == .serverDown { return position(of: alert).map { reading[$0].outages } ?? [] }
+        return member(of: alert).flatMap { reading.view.uptime?.nodes.outages(of: $0.id.rawValue) } ?? []
     }
 
     /// Whether an alert is about the current outage. If there is such an outage, an alert without a start time counts as being about it.
@@ -51,7 +51,7 @@ extension AlertAnnotator {
 
     /// The view's record of `alert` after the alert has ended. It is the latest `ClosedPage` with the same target name and outage start.
     func closedPage(of alert: Alert) -> ClosedPage? {
-        let pages: [ClosedPage] = view.uptime?.targets.closedPages ?? []
+        let pages: [ClosedPage] = reading.view.uptime?.targets.closedPages ?? []
         let name: String = alert.subject.member
         let own: ArraySlice<Int> = closedByName[closedByName.firstPosition { pages[$0].name < name }...].prefix { pages[$0].name == name }
         return own.last { pages[$0].details.since.alertLabel == alert.start }.map { pages[$0] }

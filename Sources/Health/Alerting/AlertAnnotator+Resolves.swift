@@ -46,7 +46,7 @@ extension AlertAnnotator {
 
     /// A copy of `alert` with annotations that say how it ended. They are left out if the view does not show how it ended.
     func resolved(_ alert: Alert) -> Alert {
-        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
+        let end: Ending? = reading.view.clusterTime == nil ? nil : ending(of: alert)
         return withLastCause(alert).setting([
             "waiting_targets": nil, "waiting_names": nil,
             "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
@@ -61,7 +61,7 @@ extension AlertAnnotator {
         guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
             outage.respondsAgain || last != outage.reason
         else { return withPastCause(alert) }
-        return withCause(alert, of: page.subject, first: alert.labels["reason"], PresentCause(reason: last), isOver: true)
+        return withCause(alert, of: PublishedTarget(page.subject), first: alert.labels["reason"], PresentCause(reason: last), isOver: true)
     }
 
     private func withPastCause(_ alert: Alert) -> Alert {
@@ -90,14 +90,14 @@ extension AlertAnnotator {
     private func ending(ofTarget alert: Alert) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
-        let row: TargetRow = view.targetSet.rows[position]
+        let status: TargetStatus = reading[position]
         let start: WallTime? = alert.startWall
         let present: Outage.Details? = outages.details(at: position)
-        let history: [Outage] = view.outages(ofTargetAt: position)
-        let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.targetSet.isBlind
-        if present == nil, hasData ? row.isUp == true : history.first?.end != nil {
-            var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall, in: view)
-            if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
+        let history: [Outage] = status.outages
+        let hasData: Bool = status.isUp != nil
+        if present == nil, status.isUp ?? (history.first?.end != nil) {
+            var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: status.verdictWall, in: reading.view)
+            if hasFailedRepeatedly(status, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
             return end
         }
         let isPage: Bool = alert.name == .serverDown
@@ -105,7 +105,7 @@ extension AlertAnnotator {
         if isSame, present?.page != nil {
             return Ending(.down, "\(name) is still down, and now \(isPage ? "alerts with other labels" : "pages")")
         }
-        if states[position] == .maintenance {
+        if status.state == .maintenance {
             return hasData
                 ? Ending(.maintenance, "\(name) is in maintenance, but still down")
                 : Ending(.unknown, "\(name) is in maintenance, and has no data")
@@ -122,9 +122,9 @@ extension AlertAnnotator {
 
     /// Whether the target is flapping, or has had several outages recently. The resolved notification says so, because a flapping target
     /// must be down for longer before it alerts, so the people who get its pages may hear nothing of further short outages.
-    private func hasFailedRepeatedly(_ row: TargetRow, _ history: [Outage]) -> Bool {
-        let recent: Int = history.count { row.sinceWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
-        return recent > 1 || view.clusterTime.map(row.isFlapping) == true
+    private func hasFailedRepeatedly(_ status: TargetStatus, _ history: [Outage]) -> Bool {
+        let recent: Int = history.count { status.verdictWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
+        return recent > 1 || status.isFlapping
     }
 
     private func ending(ofMember alert: Alert) -> Ending {
@@ -132,7 +132,7 @@ extension AlertAnnotator {
         guard let row = member(of: alert)?.value else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
         case .up, .suspect, .degraded:
-            Ending(recoveryOf: name, from: alert.startWall, history: history(of: alert), upSince: row.sinceWall, in: view)
+            Ending(recoveryOf: name, from: alert.startWall, history: history(of: alert), upSince: row.sinceWall, in: reading.view)
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is \(isAboutPresentOutage(alert) ? "down" : "down again")")
         case .unknown: Ending(.unknown, "\(name) has no data")
@@ -140,13 +140,12 @@ extension AlertAnnotator {
     }
 
     private var endingOfMost: Ending? {
-        func count(_ state: TargetState) -> Int { states.count { $0 == state } }
-        let down: Int = count(.down)
-        let unknown: Int = count(.unknown)
-        let all: Int = states.count - count(.maintenance)
+        let down: Int = reading.overview.count(.down)
+        let unknown: Int = reading.overview.count(.unknown)
+        let all: Int = reading.count - reading.overview.count(.maintenance)
         if down > 0 { return Ending(.down, "\(down) of \(all) targets \(down == 1 ? "is" : "are") still down") }
         guard all > 0, unknown == 0 else { return nil }
-        if all < states.count { return Ending(.maintenance, "All targets are up or in maintenance") }
+        if all < reading.count { return Ending(.maintenance, "All targets are up or in maintenance") }
         return Ending(.recovered, "All targets are up")
     }
 
@@ -154,9 +153,9 @@ extension AlertAnnotator {
         guard let relief = row.relief, let kind = TargetWarnings.kinds.first(where: { $0.label == row.kind })?.kind else { return nil }
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
-        let isRaised: Bool = view.targetSet.warnings.item(of: view.targetSet.rows[position].id)?.kinds.contains(kind) ?? false
-        return switch states[position] {
-        case .up, .flapping: isRaised ? nil : Ending(.recovered, "\(name) \(relief)")
+        let status: TargetStatus = reading[position]
+        return switch status.state {
+        case .up, .flapping: status.warnings.contains(kind) ? nil : Ending(.recovered, "\(name) \(relief)")
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")
         case .unknown: Ending(.unknown, "\(name) has no data")

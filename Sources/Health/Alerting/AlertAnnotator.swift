@@ -5,18 +5,15 @@ import StatusDocuments
 
 /// Adds to alerts what only the view knows, as annotations. rules/README.md lists them.
 ///
-///     annotator.observe(view, overview, outages, titles: titles)
-///     annotator.blameGroups(overview, firing: alerts)
+///     annotator.observe(reading, outages)
+///     annotator.blameGroups(firing: alerts)
 ///     annotator.annotated(alert, probes: probes)
 ///     annotator.resolved(formerAlert)
 ///
 /// An alert is posted again whenever its annotations change, so two rules keep changes rare. First, a target's alert counts other down
 /// targets only if they depend on that target, directly or indirectly. Second, a measured figure changes at most once a minute.
 struct AlertAnnotator: Sendable {
-    private(set) var view: ClusterHealthView = ClusterHealthView()
-    /// The state of each target, by position. Empty before the first round.
-    private(set) var states: [TargetState] = []
-    private(set) var titles: [String] = []
+    private(set) var reading: ViewReading = ViewReading(ClusterHealthView())
     /// The positions of the targets, ascending by name.
     private(set) var byName: [Int] = []
     private(set) var outages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
@@ -32,35 +29,33 @@ struct AlertAnnotator: Sendable {
     private var blamesGroups: Bool = false
 
     /// - Complexity: O(targets + labels of those that are down), unless the list or the closed pages have changed.
-    mutating func observe(_ new: ClusterHealthView, _ overview: TargetSetOverview, _ open: OpenOutages, titles: [String]) {
-        let targets: [Target] = new.targetSet.targets
+    mutating func observe(_ new: ViewReading, _ open: OpenOutages) {
         // Arrays that share their storage compare in constant time.
-        if targets != view.targetSet.targets {
-            byName = targets.indices.sorted { targets[$0].name < targets[$1].name }
+        if new.view.targetSet.targets != reading.view.targetSet.targets {
+            let names: [String] = new.map(\.name)
+            byName = names.indices.sorted { names[$0] < names[$1] }
             groups = nil
         }
-        if case let closed = new.uptime?.targets.closedPages ?? [], closed != view.uptime?.targets.closedPages {
+        if case let closed = new.view.uptime?.targets.closedPages ?? [], closed != reading.view.uptime?.targets.closedPages {
             let names: [String] = closed.map(\.name)
             closedByName = closed.indices.sorted { names[$0] < names[$1] }
         }
-        view = new
-        states = overview.states
-        self.titles = titles
+        reading = new
         outages = open
-        waiting = open.waiting(in: new.targetSet)
+        waiting = open.waiting(in: new.view.targetSet)
         renamed = open.targets.compactMap { item in
-            item.details.page.flatMap { $0.subject.name == targets[item.position].name ? nil : ($0.subject.name, item.position) }
+            item.details.page.flatMap { $0.subject.name == new[item.position].name ? nil : ($0.subject.name, item.position) }
         }.sorted { $0.member < $1.member }
     }
 
-    mutating func blameGroups(_ overview: TargetSetOverview, firing: [Alert]) {
+    mutating func blameGroups(firing: [Alert]) {
         // While most targets are down, do not name a group, such as a rack, as the cause. Most targets of every rack are then down too.
         blamesGroups =
-            !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
+            !firing.isEmpty && reading.overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
         guard blamesGroups else { return }
-        if groups == nil { groups = FailedGroups(view.targetSet.targets) }
-        groups?.count(states)
+        if groups == nil { groups = FailedGroups(reading.map(\.published)) }
+        groups?.count(reading)
     }
 
     /// Annotates a target's alert with the exact cause, the group that failed with the target (`FailedGroups`), and the dependent targets
@@ -70,28 +65,30 @@ struct AlertAnnotator: Sendable {
             let index = outages.index(of: position)
         else { return alert }
         let outage: Outage.Details = outages.targets[index].details
-        let target: Target = view.targetSet.targets[position]
-        let own: OwnProbes? = probes(view.targetSet.rows[position].id, target)
-        // If the outage has no `lastReason`, take the cause from the target's `TargetRow`. The target's address may have been edited, and
-        // only the row says why the new address fails.
-        let first: String? = outage.lastReason == nil ? view.targetSet.rows[position].problem?.label : nil
+        let status: TargetStatus = reading[position]
+        let own: OwnProbes? = probes(status.id, status.target)
+        // If the outage has no `lastReason`, take the cause from the target's last verdict. The target's address may have been edited, and
+        // only the verdict says why the new address fails.
+        let first: String? = outage.lastReason == nil ? status.lastProblem?.label : nil
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: own?.cause)
         let caused: Alert = withCause(
-            alert, of: target, first: first ?? alert.labels["reason"], present, certificateExpiry: own?.certificateExpiry)
-        guard states[position] == .down else { return caused }
+            alert, of: status.published, first: first ?? alert.labels["reason"], present, certificateExpiry: own?.certificateExpiry)
+        guard status.state == .down else { return caused }
         let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
         return caused.setting([
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
             "failed_group_all": group?.isAllDown == true ? "true" : nil,
             "waiting_targets": waiting[index].isEmpty ? nil : String(waiting[index].count),
-            "waiting_names": waiting[index].isEmpty ? nil : Words.first(of: waiting[index].lazy.map { [titles] in titles[$0].plain }),
+            "waiting_names": waiting[index].isEmpty
+                ? nil : Words.first(of: waiting[index].lazy.map { [reading] in reading[$0].title.plain }),
         ])
     }
 
     /// Updates an alert's texts with the cause that most probers report now. The label `reason` stays unchanged, so that the outage does
     /// not page twice. A redirect and a certificate's expiry are known only from the leader's own probes.
     func withCause(
-        _ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil, isOver: Bool = false
+        _ alert: Alert, of target: PublishedTarget, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil,
+        isOver: Bool = false
     ) -> Alert {
         guard present != nil || first == "certificate" || first != alert.labels["reason"] else { return alert }
         var cause: String = CauseRow.ofTarget(first).clause
@@ -100,7 +97,7 @@ struct AlertAnnotator: Sendable {
         if present == .responding { advice = "It has failed repeatedly, so it is up only after more probes in a row have succeeded." }
         if let text = present?.text(first: first, isOver: isOver) {
             cause = text.plain
-        } else if first == "certificate", let expiry = certificateExpiry, let now = view.wallTime, expiry < now {
+        } else if first == "certificate", let expiry = certificateExpiry, let now = reading.view.wallTime, expiry < now {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
@@ -119,13 +116,14 @@ struct AlertAnnotator: Sendable {
 
     /// The summary of a target's alert. For a removed target, the address comes from the alert's label.
     func summary(of alert: Alert, cause: String) -> String {
-        let address: String = position(of: alert).map { view.targetSet.targets[$0].address } ?? alert.labels["address"]
+        let labelled: Target = Target(name: alert.subject.member, address: alert.labels["address"])
+        let address: String = position(of: alert).map { reading[$0].published.address } ?? labelled.publishedAddress
         return DueAlert.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause).plain
     }
 
     /// The title of an alert's target. For a removed target, the title comes from the alert itself.
     func title(of alert: Alert) -> String {
-        (position(of: alert).map { titles[$0] } ?? alert.annotations.value(of: "title") ?? alert.subject.member).plain
+        (position(of: alert).map { reading[$0].title } ?? alert.annotations.value(of: "title") ?? alert.subject.member).plain
     }
 }
 

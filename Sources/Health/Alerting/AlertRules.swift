@@ -6,7 +6,7 @@ public import StatusDocuments
 /// Turns the `DueList` of each view into alerts, as the Prometheus rules do with scrapes. `BothPathsTests` compares the two.
 ///
 ///     rules.adopt(alertsThatAlertmanagerHas)
-///     rules.evaluate(view, titles: titles)
+///     rules.evaluate(reading)
 ///     rules.firing
 public struct AlertRules: Sendable {
     let sender: AlertSender
@@ -20,7 +20,7 @@ public struct AlertRules: Sendable {
         var alert: Alert
         /// The inputs from which a target's alert was made. The alert is reused while they are unchanged, because rebuilding thousands of
         /// alerts for each view would cost too much.
-        var source: (target: Target, title: String, since: WallTime, subject: Target)?
+        var source: (target: PublishedTarget, title: String, since: WallTime, subject: Target)?
     }
 
     public init(_ sender: AlertSender) {
@@ -39,28 +39,26 @@ public struct AlertRules: Sendable {
     }
 
     /// - Parameters:
-    ///   - titles: the title of each target, by position.
     ///   - standing: the cluster's standing as the leader sees it. Without it, an alert about a member does not state the failure
     ///     tolerance.
     ///   - reports: the probers' latest reports, which say for which probers a target fails.
     /// - Complexity: O(targets + alerts × log alerts), except that the targets and their labels are sorted once for each new list.
     public mutating func evaluate(
-        _ view: ClusterHealthView, titles: [String], standing: ClusterStanding? = nil, reports: [TargetReport] = [],
+        _ reading: ViewReading, standing: ClusterStanding? = nil, reports: [TargetReport] = [],
         probes: @escaping OwnProbes.Lookup = { _, _ in nil }
     ) {
+        let view: ClusterHealthView = reading.view
         guard let time = view.clusterTime else { return entries = [] }
-        let overview: TargetSetOverview = TargetSetOverview(view.targetSet, at: time)
         let former: [Alert] = firing
-        annotator.observe(view, overview, OpenOutages(view, holds: PageHolds(usual: sender.hold)), titles: titles)
+        annotator.observe(reading, OpenOutages(view, holds: PageHolds(usual: sender.hold)))
         let due: DueList = DueList(
-            view, overview, annotator.outages, titles: titles,
-            isProbed: { probes(view.targetSet.rows[$0].id, view.targetSet.targets[$0]) != nil },
+            reading, annotator.outages, isProbed: { probes($0.id, $0.target) != nil },
             firesAlready: { held($0, $1, about: $2) != nil }, listsWaitingPages: sender.isImmediate)
-        var all: [Entry] = members(due, view, standing) + targets(due, view, overview)
-        all += warnings.evaluate(due, view, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
+        var all: [Entry] = members(due, view, standing) + targets(due, reading)
+        all += warnings.evaluate(due, reading, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
         all += findings.evaluate(view, at: time, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
-        annotator.blameGroups(overview, firing: firing)
+        annotator.blameGroups(firing: firing)
         for position in entries.indices {
             entries[position].alert = annotator.annotated(entries[position].alert, probes: probes)
         }
@@ -123,12 +121,12 @@ public struct AlertRules: Sendable {
             }
     }
 
-    private func targets(_ due: DueList, _ view: ClusterHealthView, _ overview: TargetSetOverview) -> [Entry] {
+    private func targets(_ due: DueList, _ reading: ViewReading) -> [Entry] {
         let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
             let outage: Outage.Details = down.item.details
             let page: Outage.Page = down.page
-            let target: Target = view.targetSet.targets[down.item.position]
-            let source: (Target, String, WallTime, Target) = (
+            let target: PublishedTarget = down.target
+            let source: (PublishedTarget, String, WallTime, Target) = (
                 target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject
             )
             if let former = entry(.serverDown, page.subject.name), former.source.map({ $0 == source }) == true {
@@ -137,7 +135,7 @@ public struct AlertRules: Sendable {
             let held: Alert? = held(DueAlert.serverDown, page.subject.name, about: outage)
             return (down.item, Entry(alert: sender.serverDown(target, down.title, outage, page, held: held), source: source))
         }
-        guard let mass = massFailure(view, overview, alerting: alerting.map(\.item)) else { return alerting.map(\.entry) }
+        guard let mass = massFailure(reading, alerting: alerting.map(\.item)) else { return alerting.map(\.entry) }
         let newestFirst: [Alert] = alerting.sorted { $0.item.details.since > $1.item.details.since }.map(\.entry.alert)
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }
@@ -145,10 +143,10 @@ public struct AlertRules: Sendable {
     /// The current mass failure, which normally comes from the history. It is computed again from `alerting` if `sender.isImmediate` is
     /// set, or if an outage's details were reconstructed (`isAssumed`). In those cases, this node's alerts may differ from the ones that
     /// the history records as due.
-    private func massFailure(_ view: ClusterHealthView, _ overview: TargetSetOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
-        let stored: MassFailure? = view.uptime?.massFailure
+    private func massFailure(_ reading: ViewReading, alerting: [OpenOutages.Item]) -> MassFailure? {
+        let stored: MassFailure? = reading.view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }
         let held: WallTime? = entry(.mostServersDown).flatMap { WallTime(alertLabel: $0.alert.labels["incident"]) }
-        return MassFailure(overview, alerting: alerting.map(PagingOutage.init), after: held ?? stored?.incident)
+        return MassFailure(reading.overview, alerting: alerting.map(PagingOutage.init), after: held ?? stored?.incident)
     }
 }

@@ -1,5 +1,4 @@
 import ClusterHealth
-import Diagnostics
 import Findings
 import StatusDocuments
 
@@ -9,7 +8,8 @@ extension AlertSender {
     ///   - target: the target as it is now, which is used for the annotations.
     ///   - held: the alert that already fires, if the outage's details were reconstructed (`isAssumed`). The result keeps that alert's
     ///     labels.
-    func serverDown(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert {
+    func serverDown(_ target: PublishedTarget, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert
+    {
         let due: DueAlert = DueAlert(target, title, outage, page)
         return alert(
             due, continuing: held,
@@ -20,9 +20,8 @@ extension AlertSender {
             ])
     }
 
-    /// The link to a target on the status page. The name is redacted, because a target without a name of its own is named by its URL, which
-    /// may contain a token.
-    func pageURL(of target: Target) -> String { "\(url)/?target=\(Words.percentEncoded(Redaction.text(target.name)))" }
+    /// The link to a target on the status page.
+    func pageURL(of target: PublishedTarget) -> String { "\(url)/?target=\(Words.percentEncoded(target.linkedName))" }
 
     /// - Parameter alerts: the alerts of the individual targets, newest first.
     func mostServersDown(_ alerts: [Alert], _ mass: MassFailure) -> Alert {
@@ -84,13 +83,13 @@ extension AlertSender {
         ).identified(by: since)
     }
 
-    static func advice(for reason: String, of target: Target) -> String {
+    static func advice(for reason: String, of target: PublishedTarget) -> String {
         if let advice = CauseRow.ofTarget(reason).advice { return advice }
         let causes: [Target.Check] =
             reason.hasPrefix("status ")
             ? [.status] : reason == "body mismatch" ? [.body, .forbiddenBody] : reason.contains("JSON") ? [.json] : []
-        let checks: [String] = target.labels.filter { $0.check.map(causes.contains) == true }.map {
-            "\($0.name): \(Redaction.text($0.value))".plain
+        let checks: [String] = target.quotedChecks.filter { $0.check.map(causes.contains) == true }.map {
+            "\($0.name): \($0.value)".plain
         }
         guard !checks.isEmpty else { return "The log of the service says why." }
         return (["The status page shows what was found. The list expects:"] + checks).joined(separator: "\n")

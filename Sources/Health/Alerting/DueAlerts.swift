@@ -17,16 +17,16 @@ public struct DueAlerts: Sendable {
 
     /// - Parameter listed: the alerts that cannot be derived from a view, from `Delivery.listed`.
     /// - Complexity: O(targets × log targets)
-    public init(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert] = []) {
+    public init(_ reading: ViewReading, sender: AlertSender, listed: [Alert] = []) {
         var immediate: AlertSender = sender
         immediate.isImmediate = true
         var rules: AlertRules = AlertRules(immediate)
-        rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
+        rules.evaluate(reading)
         let ofView: [Alert] = rules.firing.map { alert in
             guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else {
                 return alert
             }
-            return posting.applies(in: view, sendsWarnings: sender.sendsWarnings)
+            return posting.applies(in: reading.view, sendsWarnings: sender.sendsWarnings)
                 ? alert : sender.fromRules(alert.subject.name, like: alert)
         }
         self.init(ofView + listed, sender: sender)
@@ -53,7 +53,7 @@ public struct DueAlerts: Sendable {
 
     /// The present name of the target or member that an alert is about.
     public func presentName(of member: String) -> String {
-        annotator.renamedPosition(of: member).map { annotator.view.targetSet.targets[$0].name } ?? member
+        annotator.renamedPosition(of: member).map { annotator.reading[$0].name } ?? member
     }
 
     /// Whether `time` is a possible value of the label `since` or `incident` for the outage that `alert` is about. The Prometheus rules and

@@ -27,7 +27,7 @@ struct FailedGroups: Sendable {
     static let fewest: Int = 3
 
     /// - Complexity: O(n log n) for n labels of all targets, so reuse the instance until the target list changes.
-    init(_ targets: [Target]) {
+    init(_ targets: [PublishedTarget]) {
         memberships = Array(repeating: [], count: targets.count)
         var all: [(label: Target.Label, position: Int)] = []
         for (position, target) in targets.enumerated() {
@@ -47,10 +47,10 @@ struct FailedGroups: Sendable {
         }
     }
 
-    /// - Parameter states: the state of each target, by position.
-    mutating func count(_ states: [TargetState]) {
+    /// - Parameter reading: one with the targets from which the groups were made.
+    mutating func count(_ reading: ViewReading) {
         for group in groups.indices { groups[group].down = 0 }
-        for position in states.indices where states[position] == .down {
+        for position in reading.troubled where reading[position].state == .down {
             for group in memberships[position] { groups[group].down += 1 }
         }
     }

@@ -22,7 +22,7 @@ struct WarningRules: Sendable {
 
     /// The inputs of one evaluation.
     private struct Moment {
-        let view: ClusterHealthView
+        let reading: ViewReading
         let time: ClusterTime
         let wall: WallTime
         let probes: OwnProbes.Lookup
@@ -45,10 +45,11 @@ struct WarningRules: Sendable {
 
     /// - Parameter former: the alerts that were firing before this evaluation, sorted.
     mutating func evaluate(
-        _ due: DueList, _ view: ClusterHealthView, probes: @escaping OwnProbes.Lookup, reports: [TargetReport], former: [Alert]
+        _ due: DueList, _ reading: ViewReading, probes: @escaping OwnProbes.Lookup, reports: [TargetReport], former: [Alert]
     ) -> [Alert] {
+        let view: ClusterHealthView = reading.view
         guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
-        let moment: Moment = Moment(view: view, time: time, wall: wall, probes: probes, reports: reports, former: former)
+        let moment: Moment = Moment(reading: reading, time: time, wall: wall, probes: probes, reports: reports, former: former)
         var results: [Result] = due.unwatched.map { [unwatched($0, at: moment)] } ?? []
         for loss in due.losses {
             let condition: Condition = condition(loss.name, loss.own["probers"], at: moment)
@@ -81,23 +82,24 @@ struct WarningRules: Sendable {
     }
 
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
-        let targetSet: TargetSet = moment.view.targetSet
+        let targetSet: TargetSet = moment.reading.view.targetSet
         var condition: Condition = condition(due.name, "", at: moment)
         // If too few probers are ready (`isBlind`), count the wait from when that began, so that a change of leader does not postpone the
         // alert. Skip this if every target has the label `quorum_probers`, because `QuorumProbersMissing` may then already have alerted for
         // that period.
-        if targetSet.isBlind, targetSet.proberGroups.contains(where: { $0.names == nil }),
+        if moment.reading.isBlind, targetSet.proberGroups.contains(where: { $0.names == nil }),
             let event = targetSet.events.last(where: { $0.kind == .blind })
         {
             condition.since = min(condition.since, event.clusterTime)
         }
-        let alert: Alert = sender.serversUnwatched(due, moment.view).identified(by: since(condition, at: moment))
+        let alert: Alert = sender.serversUnwatched(due, moment.reading).identified(by: since(condition, at: moment))
         return (condition, isDue(condition, after: unwatchedWait, at: moment) ? alert : nil)
     }
 
     private func target(_ warning: DueList.Warning, at moment: Moment) -> Result {
-        let id: TargetID = moment.view.targetSet.rows[warning.position].id
-        let target: Target = warning.target
+        let status: TargetStatus = moment.reading[warning.position]
+        let id: TargetID = status.id
+        let target: Target = status.target
         var condition: Condition = condition(warning.row.alert, target.name, at: moment)
         guard warning.row.standsInForPage || isDue(condition, after: targetWait, at: moment) else { return (condition, nil) }
         let held: Alert? = moment.held(condition.subject)
@@ -105,12 +107,12 @@ struct WarningRules: Sendable {
         if let held, let source = condition.source, source == (target, warning.title, warning.parent, minute) { return (condition, held) }
         condition.source = (target, warning.title, warning.parent, minute)
         // The view records only when a target's newest warning was raised. If this node saw this warning earlier, use that earlier time.
-        let raisedAt: ClusterTime = min(condition.since, moment.view.targetSet.warnings.item(of: id)?.raisedAt ?? condition.since)
+        let raisedAt: ClusterTime = min(condition.since, moment.reading.view.targetSet.warnings.item(of: id)?.raisedAt ?? condition.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),
-            losses: warning.row.kind == "partial" ? moment.reports.losses(of: id, in: moment.view) : [],
-            downSince: warning.row.standsInForPage ? moment.view.outage(ofTargetAt: warning.position)?.since : nil)
+            losses: warning.row.kind == "partial" ? moment.reports.losses(of: id, in: moment.reading.view) : [],
+            downSince: warning.row.standsInForPage ? status.outage?.since : nil)
         return (condition, sender.warning(warning, facts, continuing: held))
     }
 }

@@ -36,7 +36,7 @@ extension AlertSender {
             if measured != nil { advice += "\nThe figure is from prober \(member)." }
         }
         return alert(
-            due, settings: warning.target.withoutChecks.labels.filter(\.isSetting), continuing: held,
+            due, settings: warning.target.exportedLabels.filter(\.isSetting), continuing: held,
             texts: [
                 "title": due.title.plain, "summary": summary.plain, "description": advice, "page_url": pageURL(of: warning.target),
                 "raised_at": row.relief == nil ? nil : raisedAt, "down_since": facts.downSince?.alertLabel,
@@ -55,13 +55,14 @@ extension AlertSender {
             ])
     }
 
-    func serversUnwatched(_ due: DueAlert, _ view: ClusterHealthView) -> Alert {
+    func serversUnwatched(_ due: DueAlert, _ reading: ViewReading) -> Alert {
+        let view: ClusterHealthView = reading.view
         let probers: [String] = view.rows.compactMap { node, row in
             guard row.role == .voter else { return nil }
             return (row.isUp == false ? "down" : view.targetSet.warnings.probers[node]?.words).map { "\(row.name) is \($0)" }
         }
         let cause: String =
-            view.targetSet.isBlind
+            reading.isBlind
             ? "Too few probers are ready" + (probers.isEmpty ? "." : ": \(probers.sorted().joined(separator: ", ")).")
             : "Most targets are unknown, because too few probers get a result. The log of each node says why."
         return alert(

@@ -93,7 +93,7 @@ extension ClusterHealthView {
         // A prober reports the cause `votes` if it has results for a target that stays unknown. It cannot see that the other probers may
         // have no results for a cause of their own. So `votes` counts only if there are more unknown targets than the other causes explain.
         case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
-            (clusterTime.map { TargetSetOverview(targetSet, at: $0).count(.unknown) } ?? 0)
+            (clusterTime == nil ? 0 : ViewReading(self).overview.count(.unknown))
                 > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
         default: true
         }
@@ -128,10 +128,9 @@ extension ClusterHealthView {
     /// already probed every target that has no label `quorum_probers`. The assumption becomes true within one probe interval, so it wrongly
     /// holds back a finding for at most that long.
     var isUnwatched: Bool {
-        guard let time = clusterTime else { return false }
-        return lacksMostData(
-            TargetSetOverview(targetSet, at: time), besides: proberLosses, isDown: { targetSet.rows[$0].isUp == false },
-            isProbed: { targetSet.proberNames(at: $0) == nil })
+        guard clusterTime != nil else { return false }
+        return ViewReading(self).lacksMostData(
+            besides: proberLosses, isDown: { $0.wasUp == false }, isProbed: { targetSet.proberNames(at: $0.position) == nil })
     }
 
     /// The name of the member that the finding is about, or of the member on the same machine as the Alertmanager that it is about. Empty

@@ -1,5 +1,4 @@
 public import ClusterHealth
-import Diagnostics
 import RaftCore
 public import StatusDocuments
 
@@ -43,10 +42,9 @@ public struct DueAlert: Sendable {
     public static let outageSeverityLabel: String = "quorum_outage_severity"
     static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
 
-    /// - Parameter written: the target's current address. It can differ from the alert's label `address`, which is fixed when the page
-    ///   becomes due.
-    public static func summary(_ title: String, at written: String, cause: String) -> String {
-        let address: String = Redaction.text(written)
+    /// - Parameter address: the target's current published address. It can differ from the alert's label `address`, which is fixed when
+    ///   the page becomes due.
+    public static func summary(_ title: String, at address: String, cause: String) -> String {
         let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
         return "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)"
     }
@@ -68,15 +66,15 @@ extension DueAlert {
     public init(_ down: DueList.TargetDown) { self.init(down.target, down.title, down.item.details, down.page) }
 
     /// - Parameter target: the target as it is now. Only the summary uses it. The labels come from `page` and `outage`.
-    public init(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
+    public init(_ target: PublishedTarget, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)
         let cause: String = present?.text(first: outage.reason) ?? CauseRow.ofTarget(outage.reason).clause
         let own: [Target.Label] = [
-            Target.Label(name: "address", value: Redaction.text(page.subject.address)), Target.Label(name: "reason", value: outage.reason),
+            Target.Label(name: "address", value: page.subject.publishedAddress), Target.Label(name: "reason", value: outage.reason),
             Target.Label(name: "since", value: Self.label(page.since)), Target.Label(name: "incident", value: Self.label(outage.incident)),
         ]
         self.init(
-            name: Self.serverDown, severity: page.subject.severity, member: page.subject.name, own: own, listed: page.subject.labels,
+            name: Self.serverDown, severity: page.subject.labels.severity, member: page.subject.name, own: own, listed: page.subject.labels,
             title: title, cause: cause, summary: Self.summary(title, at: target.address, cause: cause))
     }
 
@@ -88,16 +86,16 @@ extension DueAlert {
     }
 
     /// Creates `QuorumProbersMissing`. It has no label `member`, so that the alerts about one site share a notification.
-    init(_ loss: ProberLoss, titles: [String]) {
+    init(_ loss: ProberLoss, in reading: ViewReading) {
         self.init(
             name: "QuorumProbersMissing", severity: "critical", own: [Target.Label(name: "probers", value: loss.probers)],
-            summary: "no data on \(loss.titles { titles[$0] }): \(loss.missing)")
+            summary: "no data on \(loss.titles { reading[$0].title }): \(loss.missing)")
     }
 
     /// Creates the alert of a warning. The target's `quorum_` labels are left out, because editing one would change the alert's labels, and
     /// so begin a new alert. Their values from the start of the warning cannot be used either, because the view does not keep them.
     public init(_ warning: DueList.Warning, figures: WarningFigures? = nil) {
-        let severity: String = warning.target.severity
+        let severity: String = warning.target.labels.severity
         let summary: String = figures?.summary(ofKind: warning.row.kind, title: warning.title) ?? warning.row.summary(of: warning.title)
         self.init(
             name: warning.row.alert, severity: ["info", "none"].contains(severity) ? severity : "warning", member: warning.target.name,
@@ -126,6 +124,6 @@ extension WarningRow {
     public var posting: DueAlert.Posting { DueAlert.Posting(isOptional: !standsInForPage) }
 }
 
-extension Target {
-    fileprivate var severity: String { labels.first { $0.name == "severity" && !$0.value.isEmpty }?.value ?? "critical" }
+extension [Target.Label] {
+    fileprivate var severity: String { first { $0.name == "severity" && !$0.value.isEmpty }?.value ?? "critical" }
 }

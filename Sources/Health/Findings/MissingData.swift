@@ -1,6 +1,6 @@
 import ClusterHealth
 
-extension ClusterHealthView {
+extension ViewReading {
     /// Whether `QuorumServersUnwatched` is due: too few probers are ready, or most targets are unknown.
     ///
     /// An unknown target does not count if it alerts as down, if too few of the probers in its label `quorum_probers` are left, or if it
@@ -8,21 +8,20 @@ extension ClusterHealthView {
     ///
     /// - Parameters:
     ///   - losses: the view's `proberLosses`.
-    ///   - isDown: whether the target at a position alerts as down.
-    ///   - isProbed: whether a probe of the target at a position has ended. The caller must say so, because the view does not know before
-    ///     the target's first verdict.
+    ///   - isDown: whether the target alerts as down.
+    ///   - isProbed: whether a probe of the target has ended. The caller must say so, because the view does not know before the target's
+    ///     first verdict.
     /// - Complexity: O(targets × log targets) while most targets are unknown.
-    func lacksMostData(_ overview: TargetSetOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool) -> Bool
-    {
-        guard !targetSet.rows.isEmpty else { return false }
-        if targetSet.isBlind { return losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < overview.count(.unknown) }
-        let half: Int = (targetSet.rows.count - overview.count(.maintenance)) / 2
+    func lacksMostData(besides losses: [ProberLoss], isDown: (TargetStatus) -> Bool, isProbed: (TargetStatus) -> Bool) -> Bool {
+        guard !isEmpty else { return false }
+        if isBlind { return losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < overview.count(.unknown) }
+        let half: Int = (count - overview.count(.maintenance)) / 2
         guard overview.count(.unknown) > half else { return false }
         let withoutProbers: [Int] = losses.flatMap(\.positions).sorted()
         var withoutData: Int = 0
-        for (position, state) in overview.states.enumerated() where state == .unknown && withoutProbers.position(of: position) == nil {
-            if !isDown(position), targetSet.rows[position].hasNoData || isProbed(position) { withoutData += 1 }
+        for status in self where status.state == .unknown && withoutProbers.position(of: status.position) == nil {
+            if !isDown(status), !status.hasData || isProbed(status) { withoutData += 1 }
         }
-        return withoutData > half + targetsWithoutToken
+        return withoutData > half + view.targetsWithoutToken
     }
 }

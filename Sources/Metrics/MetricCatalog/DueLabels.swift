@@ -54,14 +54,13 @@ public struct DueLabels: Sendable {
         let view: ClusterHealthView = facts.view
         let targetSet: TargetSet = view.targetSet
         let decisions: DecisionFacts = facts.decisions
-        guard let time = view.clusterTime else { return [] }
+        guard view.clusterTime != nil else { return [] }
         let present: Sender = Sender(
             url: decisions.url, level: decisions.delivers ? view.lowestLevel : nil, sendsWarnings: decisions.sendsWarnings)
         if present != sender { self = DueLabels() }
         sender = present
         let titles: [String] = facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.map(\.name)
-        let due: DueList = DueList(
-            view, TargetSetOverview(targetSet, at: time), open, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
+        let due: DueList = DueList(ViewReading(view, titles: titles), open, isProbed: { facts.isProbed($0.id) })
         if decisions.warningFigures != figures { warnings = Kept() }
         figures = decisions.warningFigures
         let ofOutages: [Labels] = outages.labels(of: due.targets, position: \.item.position) { DueAlert($0).labels(facts) }

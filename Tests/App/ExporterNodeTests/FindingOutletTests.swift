@@ -114,7 +114,7 @@ import WireFormat
         func outlets(at seconds: UInt64) async throws -> [String] {
             (snapshot.view, snapshot.caughtUp) = (try view(detector.reported, at: seconds * 1_000), true)
             source.findings.follow(snapshot, atMilliseconds: seconds * 1_000)
-            rules.evaluate(snapshot.view, titles: [])
+            rules.evaluate(ViewReading(snapshot.view))
             var status = pages.documents.status(snapshot, versions: [:], isReady: true, isServing: true)
             // The lone node's own tolerance of 0 would be the headline of three members.
             (status.tolerance, status.failureTolerance) = (nil, 1)

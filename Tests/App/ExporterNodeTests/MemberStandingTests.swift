@@ -39,7 +39,7 @@ import ViewDocuments
         #expect(scene.timeline == [] && scene.standing.viewWithContacts == scene.view)
 
         var rules: AlertRules = AlertRules(scene.sender)
-        rules.evaluate(scene.snapshot.view, titles: [], standing: scene.standing)
+        rules.evaluate(ViewReading(scene.snapshot.view), standing: scene.standing)
         let alert: String? = rules.firing.first { $0.name == .nodeDown }?.annotations["description"]
         #expect((alert != nil) == condition.isDown)
         guard let alert else { return }
@@ -80,7 +80,7 @@ import ViewDocuments
         var scene: Scene = Scene(.dead, nodes: 3)
         scene.emptied = [NodeID(3)]
         var rules: AlertRules = AlertRules(scene.sender)
-        rules.evaluate(scene.snapshot.view, titles: [], standing: scene.standing)
+        rules.evaluate(ViewReading(scene.snapshot.view), standing: scene.standing)
         let alert: Alert = try #require(rules.firing.first { $0.name == .nodeDown })
         let description: String = alert.annotations["description"]
         #expect(description.contains("its disk is mounted.\nOnly if the store is gone, run `quorum-exporter members remove c`"))

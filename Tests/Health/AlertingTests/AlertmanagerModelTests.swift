@@ -85,9 +85,11 @@ struct AlertmanagerModelTests {
                         let wanted = Silence(author: "", comment: "", end: Timestamp(milliseconds: 0))
                         try change(SilencePlan(silencing: [alert], as: wanted, sender: sender, existing: existing))
                     case 1, 2:
-                        let scope = SilenceScope([alert["member"]], in: ClusterHealthView())
+                        let scope = SilenceScope([alert["member"]], in: ViewReading(ClusterHealthView()))
                         try change(
-                            SilencePlan(unsilencing: scope, due: DueAlerts(ClusterHealthView(), sender: sender), existing: existing) { _ in
+                            SilencePlan(
+                                unsilencing: scope, due: DueAlerts(ViewReading(ClusterHealthView()), sender: sender), existing: existing
+                            ) { _ in
                                 nil
                             })
                     case 3:

@@ -31,7 +31,7 @@ struct AnnotationTests {
             clusterTime: time(seconds), wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
         round.targetSet = TargetSetRound()
         _ = recorder.apply(round)
-        rules.evaluate(recorder, titles: targets.map(\.name))
+        rules.evaluate(ViewReading(recorder))
     }
 
     @Test(arguments: [0, 7_200, -7_200]) mutating func aCorrectionOfTheClockDoesNotChangeTheLengthOfAnOutage(by jump: Int) throws {

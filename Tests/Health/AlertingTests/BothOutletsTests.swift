@@ -68,7 +68,7 @@ struct BothOutletsTests {
         let probes: OwnProbes? = isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
         for second: Int64 in [1, 130] {
             world.wait(until: second)
-            rules.evaluate(world.view, titles: world.view.targetSet.targets.map(\.name)) { _, _ in probes }
+            rules.evaluate(ViewReading(world.view)) { _, _ in probes }
         }
         let expected: [String] = isProbed ? ["QuorumServersUnwatched"] : []
         #expect(rules.firing.map { $0.labels["alertname"] } == expected)
@@ -121,7 +121,7 @@ struct BothOutletsTests {
         let warning: Alert = try #require(world.rules.firing.last)
         var successor: AlertRules = AlertRules(OutageWorld.sender)
         successor.adopt(world.rules.firing)
-        successor.evaluate(world.view, titles: world.view.targetSet.targets.map(\.name))
+        successor.evaluate(ViewReading(world.view))
         #expect(successor.firing.contains(warning))
         switch event {
         case "recovers": world.decide(nil, ["gateway", "db"])
@@ -130,7 +130,7 @@ struct BothOutletsTests {
         default: world.edit([Target("gateway")])
         }
         world.wait(until: 500)
-        successor.evaluate(world.view, titles: world.view.targetSet.targets.map(\.name))
+        successor.evaluate(ViewReading(world.view))
         #expect(!successor.firing.contains { $0.labels == warning.labels })
         #expect(successor.resolved(warning).annotations["resolution"] == resolution)
     }
@@ -142,16 +142,16 @@ struct BothOutletsTests {
             $0.targetSet = TargetSetRound()
             $0.targetSet?.requiredLevel = FeatureLevel.probers
         }
-        let due: DueAlerts = DueAlerts(world.view, sender: OutageWorld.sender)
-        #expect(due.alerts(in: SilenceScope(names, in: world.view)).map { $0.labels["alertname"] } == silenced)
+        let due: DueAlerts = DueAlerts(ViewReading(world.view), sender: OutageWorld.sender)
+        #expect(due.alerts(in: SilenceScope(names, in: ViewReading(world.view))).map { $0.labels["alertname"] } == silenced)
     }
 
     @Test mutating func silencingTheParentLeavesTheWarning() {
         world.decide(.silent, ["gateway", "db"])
         world.wait(until: 310)
-        let due: DueAlerts = DueAlerts(world.view, sender: OutageWorld.sender)
+        let due: DueAlerts = DueAlerts(ViewReading(world.view), sender: OutageWorld.sender)
         let names: [[String]] = ["gateway", "db"].map { name in
-            FiringAlerts(world.rules.firing, in: SilenceScope([name], in: world.view), due: due, silences: []) { _ in nil }.chosen.map {
+            FiringAlerts(world.rules.firing, in: SilenceScope([name], in: ViewReading(world.view)), due: due, silences: []) { _ in nil }.chosen.map {
                 $0.labels["alertname"]
             }
         }

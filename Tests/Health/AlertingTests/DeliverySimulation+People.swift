@@ -17,11 +17,13 @@ extension DeliverySimulation {
 
     /// `alerts silence`, for longer than a run.
     mutating func silence(_ name: String) {
-        guard let view, let scope = SilenceScope(alertName: name) ?? Optional(SilenceScope([listedName(of: name, in: view)], in: view))
+        guard let view,
+            let scope = SilenceScope(alertName: name) ?? Optional(SilenceScope([listedName(of: name, in: view)], in: ViewReading(view)))
         else { return }
         let found = servers.indices.flatMap { servers[$0].model.notifier.firing(at: clock(of: $0)) }
         let existing = servers.flatMap(\.model.notifier.silences)
-        let chosen = FiringAlerts(found, in: scope, due: DueAlerts(view, sender: sender(0)), silences: existing) { _ in nil }.chosen
+        let chosen = FiringAlerts(found, in: scope, due: DueAlerts(ViewReading(view), sender: sender(0)), silences: existing) { _ in nil }
+            .chosen
         guard !chosen.isEmpty else { return }
         let wanted = Silence(author: "ann", comment: "on it", end: Timestamp(milliseconds: 0))
         for position in servers.indices {
@@ -35,7 +37,9 @@ extension DeliverySimulation {
     mutating func unsilence(_ name: String) {
         guard let view else { return }
         story.silenced[name] = nil
-        let (scope, due) = (SilenceScope([listedName(of: name, in: view)], in: view), DueAlerts(view, sender: sender(0)))
+        let (scope, due) = (
+            SilenceScope([listedName(of: name, in: view)], in: ViewReading(view)), DueAlerts(ViewReading(view), sender: sender(0))
+        )
         for position in servers.indices {
             let own = servers[position].model.notifier.silences
             servers[position].model.notifier.change(SilencePlan(unsilencing: scope, due: due, existing: own) { _ in nil })

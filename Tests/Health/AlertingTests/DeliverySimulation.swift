@@ -241,9 +241,9 @@ struct DeliverySimulation {
                 lastView: view ?? ClusterHealthView()),
             at: instant)
         guard leader == node, let view else { return }
-        let (instant, titles) = (instant, view.targetSet.targets.map(\.name))
+        let instant = instant
         let passed = LeadershipCheck(term: Term(term), index: LogIndex(UInt64(now / 1_000)), startedAt: instant)
-        nodes[node].delivery.lead(passed, at: instant) { $0.evaluate(view, titles: titles) }
+        nodes[node].delivery.lead(passed, at: instant) { $0.evaluate(ViewReading(view)) }
         guard let successor = nodes[node].delivery.successor(of: NodeID(UInt64(node + 1)), in: view, at: instant) else { return }
         check { $0.handedOver(by: node, in: $1) }
         elect(Int(successor.rawValue) - 1)

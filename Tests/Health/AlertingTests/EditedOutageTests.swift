@@ -32,8 +32,10 @@ struct EditedOutageTests {
         world.wait(until: 100)
         world.edit([Target("new", at: "db")])
         #expect(world.rules.firing.map { $0.annotations["title"] } == ["new"])
-        let due = DueAlerts(world.view, sender: OutageWorld.sender)
-        let found = FiringAlerts(world.rules.firing, in: SilenceScope(["new"], in: world.view), due: due, silences: []) { _ in nil }
+        let due = DueAlerts(ViewReading(world.view), sender: OutageWorld.sender)
+        let found = FiringAlerts(world.rules.firing, in: SilenceScope(["new"], in: ViewReading(world.view)), due: due, silences: []) { _ in
+            nil
+        }
         #expect(found.chosen == world.rules.firing && found.waiting == [])
         let plan = SilencePlan(
             silencing: found.chosen, as: Silence(author: "", comment: "", end: Timestamp(milliseconds: 0)), sender: OutageWorld.sender,

@@ -89,7 +89,7 @@ import Testing
                     membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: all,
                     clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: 1), transitions: [],
                     links: links, targetSet: targetSet)
-                rules.evaluate(view, titles: targetSet.targets.map(\.name)) { _, target in
+                rules.evaluate(ViewReading(view)) { _, target in
                     target.proberNames?.contains("a") == false
                         ? nil : OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds())
                 }

@@ -79,7 +79,7 @@ struct OutageWorld {
             #expect(holds == nil || UptimeHistory(archive: history.archive) == history)
         }
         let former = rules.firing
-        rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
+        rules.evaluate(ViewReading(view))
         let begun = rules.firing.filter { new in new["alertname"] != "QuorumServerWaiting" && !former.contains { $0.labels == new.labels } }
         pages += begun.map { "\($0["member"]) \(now)" }
         resolves += former.filter { $0["alertname"] != "QuorumServerWaiting" }.filter { old in

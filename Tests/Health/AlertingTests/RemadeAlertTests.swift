@@ -29,11 +29,11 @@ struct RemadeAlertTests {
                 ruleVersion: 0, settings: VerdictSettings())
             (round.targetSet, round.outages) = (targetSet, OutageRound(holds: PageHolds()))
             _ = view.apply(round)
-            first.evaluate(view, titles: view.targetSet.targets.map(\.name))
+            first.evaluate(ViewReading(view))
             if seconds == 199 { paged = first.firing }
         }
         var next: AlertRules = AlertRules(sender)
-        next.evaluate(view, titles: view.targetSet.targets.map(\.name))
+        next.evaluate(ViewReading(view))
         #expect(paged.count == (down == 3 ? 4 : Int(down)) && view.targetSet.rows[0].sinceWall == WallTime(milliseconds: 5_000))
         #expect(next.firing.map(\.labels) == paged.map(\.labels))
     }
@@ -54,7 +54,7 @@ struct RemadeAlertTests {
                 ruleVersion: 0, settings: VerdictSettings())
             (round.targetSet, round.outages) = (targetSet, hasDetails ? OutageRound(holds: PageHolds()) : nil)
             _ = view.apply(round)
-            rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
+            rules.evaluate(ViewReading(view))
             if [99, 1_100].contains(seconds) { starts += rules.firing.flatMap { [$0["since"], $0["incident"]] }.compactMap(\.self) }
         }
         #expect(starts.map { $0.suffix(9) } == ["00:05 UTC", "00:05 UTC", "16:45 UTC", "16:45 UTC"])

@@ -62,20 +62,21 @@ import Testing
                 ruleVersion: 0, settings: VerdictSettings())
             round.targetSet = targetSet
             _ = view.apply(round)
-            rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
+            rules.evaluate(ViewReading(view))
         }
         let firing: Alert = try #require(rules.firing.first { $0["member"] == "t2" })
         let start: Timestamp = Timestamp(milliseconds: Int64(silencedAt) * 1_000)
         let matchers: [Silence.Matcher] = ["member", "incident"].map { Silence.Matcher(name: $0, value: firing[$0]) }
         let filter = SilenceFilter(
             Silence(id: "s", matchers: matchers, author: "", comment: "", start: start, end: start), compile: compile)
-        #expect(filter.covered(among: DueAlerts(view, sender: sender)).map { $0["member"] } == expected)
+        #expect(filter.covered(among: DueAlerts(ViewReading(view), sender: sender)).map { $0["member"] } == expected)
 
         // A later silence with the same matchers must not lend its result to this one.
         let silences: [Silence] = [("later", Timestamp(milliseconds: 40_000)), ("own", start)].map { name, start in
             Silence(id: name, matchers: matchers, author: name, comment: "", start: start, end: start)
         }
-        let summary = SilenceSummary([("one", silences)], due: DueAlerts(view, sender: sender), compile: compile, title: { $0 })
+        let summary = SilenceSummary(
+            [("one", silences)], due: DueAlerts(ViewReading(view), sender: sender), compile: compile, title: { $0 })
         #expect(summary.ids(of: "t2") == ["later"] + expected.map { _ in "own" })
     }
 
@@ -125,7 +126,7 @@ import Testing
             labels("shop", since: "", name: name).filter { $0.name != "quorum_cluster_id" }
         }
         let found: [Alert] = warnings.map { Alert(labels: $0, annotations: []) }
-        let scope: SilenceScope = SilenceScope(["shop"], in: ClusterHealthView())
+        let scope: SilenceScope = SilenceScope(["shop"], in: ViewReading(ClusterHealthView()))
         #expect(FiringAlerts(found, in: scope, due: due(warnings), silences: [], compile: compile).chosen == found.reversed())
         #expect(
             covered(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]), warnings).map(\.warning?.kind) == ["slow"])

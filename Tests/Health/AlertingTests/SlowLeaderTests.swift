@@ -17,7 +17,7 @@ struct SlowLeaderTests {
             delivery.observe(
                 .init(sender: OutageWorld.sender, isLeader: true, hasView: true, unreachedWithoutView: nil, lastView: view), at: now)
             delivery.lead(LeadershipCheck(term: Term(1), index: LogIndex(turn), startedAt: now), at: now) { rules in
-                rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
+                rules.evaluate(ViewReading(view))
                 evaluations += 1
                 now = now + .seconds(seconds)
             }
@@ -50,7 +50,7 @@ struct SlowLeaderTests {
             delivery.observe(
                 .init(sender: OutageWorld.sender, isLeader: true, hasView: true, unreachedWithoutView: nil, lastView: view), at: now)
             delivery.lead(LeadershipCheck(term: Term(1), index: LogIndex(second), startedAt: now), at: now) { rules in
-                if rules.firing.isEmpty { rules.evaluate(view, titles: view.targetSet.targets.map(\.name)) }
+                if rules.firing.isEmpty { rules.evaluate(ViewReading(view)) }
                 if second > 30 { evaluations += 1 }
             }
             for request in delivery.requests(at: now) where request.alertmanager == 1 {

@@ -72,14 +72,11 @@ struct AlertService: Service {
         let startedAt: MonotonicInstant = SystemClock.moment().monotonic
         guard case .confirmed(let snapshot) = await driver.checkLeadership(within: leadershipCheckBudget) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
-        let titles: [String] = documents.reader.titles(of: snapshot.view.targetSet).all
+        let reading: ViewReading = documents.reader.reading(of: snapshot.view)
         let probes: OwnProbes.Lookup = watcher.ownProbes
         let standing: ClusterStanding = documents.standing(snapshot, emptied: emptied, at: SystemClock.moment())
         let successor: NodeID? = board.with { delivery, now in
-            delivery.lead(check, at: now) {
-                $0.evaluate(
-                    snapshot.view, titles: titles, standing: standing, reports: snapshot.targetReports, probes: probes)
-            }
+            delivery.lead(check, at: now) { $0.evaluate(reading, standing: standing, reports: snapshot.targetReports, probes: probes) }
             delivery.finishTurn(at: SystemClock.moment().monotonic)
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
         }

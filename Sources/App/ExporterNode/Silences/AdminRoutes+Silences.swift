@@ -17,11 +17,11 @@ extension AdminRoutes {
     private struct Scope {
         let service: SilenceService
         let sender: AlertSender
-        let view: ClusterHealthView
+        let reading: ViewReading
         let chosen: SilenceScope
         let titles: TargetTitles
 
-        var due: DueAlerts { DueAlerts(view, sender: sender, listed: service.listed) }
+        var due: DueAlerts { DueAlerts(reading, sender: sender, listed: service.listed) }
         var title: String { chosen.alertName ?? title(of: chosen.names) }
 
         func title(of names: [String]) -> String {
@@ -45,8 +45,7 @@ extension AdminRoutes {
         case .member(let member): down = view.rows[member.id]?.state == .down ? 1 : 0
         case .targets(let names, _):
             let wanted: Set<String> = Set(names)
-            let overview: TargetSetOverview = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-            down = zip(view.targetSet.targets, overview.states).count { $1 == .down && wanted.contains($0.name) }
+            down = reader.reading(of: view).count { $0.state == .down && wanted.contains($0.name) }
         }
         guard down > 0 else { return nil }
         let who: String = !chosen.isPlural ? "it is" : "\(Words.number(down)) of them \(down == 1 ? "is" : "are")"
@@ -171,21 +170,21 @@ extension AdminRoutes {
                 409, "no_alertmanager", "this node runs without --alert.alertmanager, so manage silences in Alertmanager itself")
         }
         guard let sender = silences.alerts.sender else { throw HTTPError(503, "no_membership", "this node belongs to no cluster yet") }
-        let view: ClusterHealthView = driver.snapshot.view
+        let reading: ViewReading = reader.reading(of: driver.snapshot.view)
         return Scope(
-            service: silences, sender: sender, view: view, chosen: try chosen(request, view),
-            titles: TargetTitles(view.targetSet.targets))
+            service: silences, sender: sender, reading: reading, chosen: try chosen(request, reading),
+            titles: reader.titles(of: reading.view.targetSet))
     }
 
-    private func chosen(_ request: WebRequest, _ view: ClusterHealthView) throws -> SilenceScope {
+    private func chosen(_ request: WebRequest, _ reading: ViewReading) throws -> SilenceScope {
         if request.queryValue("all") == "true" {
             guard request.queryValue("member") == nil, request.queryValue("label") == nil else {
                 throw HTTPError.badRequest("all cannot be combined with member or label")
             }
-            return SilenceScope(view.targetSet.targets.map(\.name), in: view)
+            return SilenceScope(reading.map(\.name), in: reading)
         }
         do {
-            return SilenceScope(try maintained(request).names, in: view)
+            return SilenceScope(try maintained(request).names, in: reading)
         } catch {
             guard request.queryValue("label") == nil, let scope = request.queryValue("member").flatMap(SilenceScope.init(alertName:))
             else { throw error }

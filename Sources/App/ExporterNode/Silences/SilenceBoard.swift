@@ -37,7 +37,7 @@ actor SilenceBoard {
         var summary: SilenceSummary = SilenceSummary()
         if read.contains(where: { !$0.silences.isEmpty }) {
             summary = SilenceSummary(
-                read, due: DueAlerts(view, sender: sender, listed: listed), compile: LabelFilter.re2,
+                read, due: DueAlerts(reader.reading(of: view), sender: sender, listed: listed), compile: LabelFilter.re2,
                 title: reader.titles(of: view.targetSet).title(of:))
         }
         latest.withLock { $0 = summary }

@@ -140,7 +140,7 @@ public struct Delivery: Sendable {
             if decision.isNews || couriers[position].poster.outbox.hasUndecided {
                 couriers[position].poster.outbox.update(firing, at: now, ending: leader.rules.finalResolve)
             }
-            if let wall = leader.rules.annotator.view.wallTime { couriers[position].recall(recalled, wall: wall, at: now) }
+            if let wall = leader.rules.annotator.reading.view.wallTime { couriers[position].recall(recalled, wall: wall, at: now) }
         }
     }
 

@@ -100,13 +100,13 @@ struct LeaderAlerts: Sendable {
         }
         evaluate(&rules)
         let own: [Alert] = rules.firing
-        if past == nil, rules.annotator.view.clusterTime != nil { past = PastOutages(rules) }
+        if past == nil, rules.annotator.reading.view.clusterTime != nil { past = PastOutages(rules) }
         let recalled: [PastOutages.Page] = past?.takeResolves(rules, listed: others) ?? []
         twins = Self.distinct(twins + others).compactMap { twin in
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }
         var further: [Alert] = twins
-        if let wall = rules.annotator.view.wallTime { further += receivers.evaluate(findings, wall: wall, at: now) }
+        if let wall = rules.annotator.reading.view.wallTime { further += receivers.evaluate(findings, wall: wall, at: now) }
         let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
         defer { firing = all }
         return Decision(found: ripe, recalled: recalled, isNews: all != firing || !ripe.isEmpty)

@@ -23,7 +23,7 @@ struct PastOutages: Sendable {
     /// - Parameter rules: the rules after they have evaluated this leader's first view.
     /// - Complexity: O(closed pages × log closed pages)
     init(_ rules: AlertRules) {
-        let view: ClusterHealthView = rules.annotator.view
+        let view: ClusterHealthView = rules.annotator.reading.view
         waiting = view.clusterTime.map { Self.ofTargets(rules, at: $0) + Self.ofMembers(view, rules.sender) } ?? []
     }
 
@@ -69,7 +69,7 @@ struct PastOutages: Sendable {
     }
 
     private static func ofTargets(_ rules: AlertRules, at time: ClusterTime) -> [Page] {
-        let view: ClusterHealthView = rules.annotator.view
+        let view: ClusterHealthView = rules.annotator.reading.view
         let sender: AlertSender = rules.sender
         let closed: [ClosedPage] = view.closedPagesOfTargets(holds: PageHolds(usual: sender.hold))
         let firing: [Outage.Details] = rules.annotator.outages.targets.map(\.details).filter { $0.page != nil }
@@ -84,9 +84,9 @@ struct PastOutages: Sendable {
         }
         let pages: [Page] = closed.compactMap { one in
             guard let page = one.details.page else { return nil }
-            let position: Int? = view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
-            let target: Target = position.map { view.targetSet.targets[$0] } ?? page.subject
-            let title: String = position.map { rules.annotator.titles[$0] } ?? page.subject.name
+            let status: TargetStatus? = rules.annotator.reading.status(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
+            let target: PublishedTarget = status?.published ?? PublishedTarget(page.subject)
+            let title: String = status?.title ?? page.subject.name
             return Page(
                 alert: sender.serverDown(target, title, one.details, page), postedAt: page.dueAt,
                 earlyEnd: earlyEnd(in: one.details.incident, closedAt: one.closedAt))

@@ -14,16 +14,14 @@ public struct SilenceScope: Sendable {
     private var pagedNames: [String] = []
 
     /// Creates the scope of some targets, or of a member.
-    public init(_ names: [String], in view: ClusterHealthView) {
+    public init(_ names: [String], in reading: ViewReading) {
         let sorted: [String] = names.distinct
-        let targets: [Target] = view.targetSet.targets
+        func isNamed(_ status: TargetStatus) -> Bool { sorted.position(of: status.name) != nil }
         self.names = sorted
         alertName = nil
-        isAllTargets = !targets.isEmpty && targets.allSatisfy { sorted.position(of: $0.name) != nil }
-        pagedNames = targets.indices.compactMap { position in
-            sorted.position(of: targets[position].name).flatMap { _ in view.outage(ofTargetAt: position)?.page?.subject.name }
-        }.sorted()
-        losses = view.proberLosses.filter { $0.positions.allSatisfy { sorted.position(of: targets[$0].name) != nil } }.map(\.probers)
+        isAllTargets = !reading.isEmpty && reading.allSatisfy(isNamed)
+        pagedNames = reading.filter(isNamed).compactMap(\.outage?.page?.subject.name).sorted()
+        losses = reading.view.proberLosses.filter { $0.positions.allSatisfy { isNamed(reading[$0]) } }.map(\.probers)
     }
 
     /// Creates the scope of all alerts with one name. Returns nil unless the cluster or its Prometheus rules may send such an alert to

@@ -78,7 +78,7 @@ struct Night {
         let probes: OwnProbes = OwnProbes(
             recent: RecentProbes(), certificates: certificateExpiry.map { ShownCertificates(expiry: Int64($0)) },
             thresholds: WarningThresholds())
-        rules.evaluate(view, titles: titles) { _, _ in probes }
+        rules.evaluate(ViewReading(view, titles: titles)) { _, _ in probes }
         wasMostDown = wasMostDown || rules.firing.contains { $0.name == .mostServersDown }
         for alert in rules.firing { post(ChatMessage.Item(alert, isFiring: true)) }
         for alert in former where !rules.firing.contains(where: { $0.labels == alert.labels }) {

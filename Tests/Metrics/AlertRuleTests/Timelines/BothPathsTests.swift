@@ -39,7 +39,7 @@ struct BothPathsTests {
                     rules.adopt(left)
                 }
                 let isProbed: Bool = world.nodes.contains { $0.servesView && $0.probesWithoutResult > 0 }
-                rules.evaluate(view, titles: titles) { _, _ in
+                rules.evaluate(ViewReading(view, titles: titles)) { _, _ in
                     isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
                 }
             }

@@ -28,7 +28,7 @@ struct WarningAlertTests {
             let probes: OwnProbes = OwnProbes(
                 recent: RecentProbes(codes: codes), certificates: expiry.map { ShownCertificates(expiry: $0) },
                 thresholds: WarningThresholds())
-            rules.evaluate(next, titles: titles) { _, _ in probes }
+            rules.evaluate(ViewReading(next, titles: titles)) { _, _ in probes }
             return rules.firing.compactMap { $0.annotations.first { $0.name == "summary" }?.value }
         }
     }
