@@ -31,7 +31,7 @@ extension Catalog {
                     open.members[member.id]?.wait.map { [member.name, "", $0.rawValue] }
                 }
                 let targets: [[String]] = open.targets.compactMap { item in
-                    let name: String = view.facts.view.targetSet.targets[item.position].name
+                    let name: String = view.facts.reading[item.position].name
                     guard let wait = item.details.wait, !view.members.contains(where: { $0.name == name }) else { return nil }
                     return [name, "target", wait.rawValue]
                 }
@@ -46,7 +46,7 @@ extension Catalog {
                 return view.openOutages.targets.compactMap { item -> ([String], Bool?)? in
                     let isHeld: Bool = item.details.wait == .hold || item.details.wait == .flapping
                     guard isHeld, holds.milliseconds(at: item.position) != nil else { return nil }
-                    let name: String = view.facts.view.targetSet.targets[item.position].name
+                    let name: String = view.facts.reading[item.position].name
                     return view.members.contains { $0.name == name } ? nil : ([name, "target"], true)
                 }
             }),

@@ -52,20 +52,18 @@ public struct DueLabels: Sendable {
     /// The labels of all alerts that are due, in the order of the scrape.
     mutating func labels(_ facts: ViewFacts, _ open: OpenOutages) -> [Labels] {
         let view: ClusterHealthView = facts.view
-        let targetSet: TargetSet = view.targetSet
         let decisions: DecisionFacts = facts.decisions
         guard view.clusterTime != nil else { return [] }
         let present: Sender = Sender(
             url: decisions.url, level: decisions.delivers ? view.lowestLevel : nil, sendsWarnings: decisions.sendsWarnings)
         if present != sender { self = DueLabels() }
         sender = present
-        let titles: [String] = facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.map(\.name)
-        let due: DueList = DueList(ViewReading(view, titles: titles), open, isProbed: { facts.isProbed($0.id) })
+        let due: DueList = DueList(facts.reading, open, isProbed: { facts.isProbed($0.id) })
         if decisions.warningFigures != figures { warnings = Kept() }
         figures = decisions.warningFigures
         let ofOutages: [Labels] = outages.labels(of: due.targets, position: \.item.position) { DueAlert($0).labels(facts) }
         let ofWarnings: [Labels] = warnings.labels(of: due.warnings, position: \.position) { warning in
-            let known: Int? = decisions.warningFigures.position(of: targetSet.rows[warning.position].id, by: \.target)
+            let known: Int? = decisions.warningFigures.position(of: facts.reading[warning.position].id, by: \.target)
             return DueAlert(warning, figures: known.map { decisions.warningFigures[$0] }).labels(facts)
         }
         let ofMembers: [DueAlert] = due.members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }

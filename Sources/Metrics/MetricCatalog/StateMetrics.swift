@@ -1,5 +1,4 @@
 import ClusterHealth
-import Diagnostics
 import Exposition
 import RaftCore
 
@@ -11,7 +10,7 @@ extension Catalog {
             .perMember { $0.row.isUp },
             targets: .samples { facts, labels, samples in
                 guard let isUp = facts.isUp else { return }
-                samples.append(Sample(labels.adding(facts.target.labels, besides: ["member", "role"]), .flag(isUp)))
+                samples.append(Sample(labels.adding(facts.target.exportedLabels, besides: ["member", "role"]), .flag(isUp)))
             }),
         .gauge(
             "quorum_member_state",
@@ -40,8 +39,9 @@ extension Catalog {
             .constantPerMember("reason") { $0.row.downReason?.label },
             targets: .samples(adding: "address") { facts, labels, samples in
                 guard let problem = facts.problem else { return }
-                let reason = labels.adding(Labels(("reason", problem.label), ("address", Redaction.text(facts.target.address))))
-                samples.append(Sample(reason.adding(facts.target.labels, besides: ["member", "role", "reason", "address"]), .unsigned(1)))
+                let reason = labels.adding(Labels(("reason", problem.label), ("address", facts.target.address)))
+                let all: Labels = reason.adding(facts.target.exportedLabels, besides: ["member", "role", "reason", "address"])
+                samples.append(Sample(all, .unsigned(1)))
             }),
         .gauge(
             "quorum_member_flapping", help: "Whether the member or target is flapping",

@@ -22,7 +22,7 @@ public struct TargetDetail: Sendable {
         private static let taken: [String] = ["result", "job", "instance"]
 
         public init(_ target: Target) {
-            let listed: [Target.Label] = target.withoutChecks.labels
+            let listed: [Target.Label] = PublishedTarget(target).exportedLabels
             let pairs: [(name: String, value: String)] = listed.filter { $0.name != "member" && $0.name != "role" }.map { label in
                 guard Self.taken.contains(label.name) else { return (label.name, label.value) }
                 var name: String = label.name

@@ -4,7 +4,7 @@ import RaftCore
 /// A target as the metrics need it. Equal facts give equal series, so a renderer can keep the series of targets that did not change.
 public struct TargetFacts: Equatable, Sendable {
     let id: TargetID
-    let target: Target
+    let target: PublishedTarget
     /// The target's verdict; nil while it is unknown.
     let isUp: Bool?
     /// Why the target is down. Set exactly while `isUp` is false.
@@ -21,23 +21,20 @@ public struct TargetFacts: Equatable, Sendable {
     let maintenance: TargetsState.Maintenance?
     let certificateExpiry: WallTime?
     /// The target's warnings. Empty during maintenance.
-    fileprivate(set) var warnings: TargetWarnings = []
+    let warnings: TargetWarnings
 
-    fileprivate init(
-        _ target: Target, _ row: TargetRow, isBlind: Bool, isFlapping: Bool, _ maintenance: TargetsState.Maintenance?,
-        certificateExpiry: WallTime?, resumedAt: WallTime?
-    ) {
-        id = row.id
-        self.target = target.withoutChecks
-        isUp = isBlind ? nil : row.isUp
-        problem = isBlind ? nil : row.problem
-        state = maintenance != nil ? .maintenance : isUp.map { $0 ? .up : .down } ?? .unknown
-        // The row only records when the target last went up or down, not when its maintenance or the lack of data began.
-        since = isBlind || maintenance != nil ? nil : row.shownSince(resumedAt: resumedAt)
-        incident = problem == nil ? nil : row.incident
-        timesUp = row.timesUp
-        timesDown = row.timesDown
-        self.isFlapping = isFlapping
+    fileprivate init(_ status: TargetStatus, _ maintenance: TargetsState.Maintenance?, certificateExpiry: WallTime?) {
+        id = status.id
+        target = status.published
+        isUp = status.isUp
+        problem = status.problem
+        state = status.state.asMemberState
+        since = status.stateSince
+        incident = status.incident
+        timesUp = status.timesUp
+        timesDown = status.timesDown
+        isFlapping = status.isFlapping
+        warnings = status.warnings
         self.maintenance = maintenance
         self.certificateExpiry = certificateExpiry
     }
@@ -48,7 +45,8 @@ public struct TargetsState: Equatable, Sendable {
     /// The revision of the target set. It does not change when maintenance or flapping expires, so those two are listed separately.
     let revision: UInt64
     let maintained: [Maintenance]
-    let flapping: [TargetID]
+    /// The positions of the targets that are flapping.
+    let flapping: [Int]
     /// The expiry of the targets' certificates, sorted by target ID.
     let certificates: [ViewFacts.TargetCertificate]
     /// The members' names. A target with a member's name has no series, because a duplicate series would fail the scrape.
@@ -63,19 +61,18 @@ public struct TargetsState: Equatable, Sendable {
 
     /// Extracts from the leader's view the values that decide whether the targets' series must be rendered again.
     ///
-    /// - Complexity: O(targets), with a small constant.
+    /// - Complexity: linear in the targets that are in maintenance or have a certificate.
     public init(_ facts: ViewFacts) {
-        let view = facts.view
-        let time = view.clusterTime ?? ClusterTime(milliseconds: 0)
-        revision = view.targetSet.revision
-        maintained = view.targetSet.maintained.compactMap { item in
-            guard let maintenance = item.maintenance, maintenance.holds(at: time) else { return nil }
-            return Maintenance(target: item.target, reason: maintenance.reason, end: view.end(of: maintenance))
+        let reading: ViewReading = facts.reading
+        revision = reading.view.targetSet.revision
+        maintained = reading.maintained.compactMap { position in
+            let status: TargetStatus = reading[position]
+            return status.maintenance.map { Maintenance(target: status.id, reason: $0.reason, end: reading.view.end(of: $0)) }
         }
-        flapping = view.targetSet.rows.filter { $0.isFlapping(at: time) }.map(\.id)
+        flapping = reading.flapping
         certificates = facts.targetCertificates.sorted { $0.target < $1.target }
-        members = view.targetSet.rows.isEmpty ? [] : view.rows.map { $0.value.name }
-        resumedAt = view.targetsResumedAt
+        members = reading.isEmpty ? [] : reading.view.rows.map { $0.value.name }
+        resumedAt = reading.resumedAt
     }
 
     /// The targets that have series, sorted by ID.
@@ -83,28 +80,23 @@ public struct TargetsState: Equatable, Sendable {
     /// - Parameter facts: the facts from which this state was created.
     /// - Complexity: O(targets × members)
     public func targets(in facts: ViewFacts) -> [TargetFacts] {
-        let targetSet = facts.view.targetSet
         var nextMaintained = 0
-        var nextFlapping = 0
         var nextCertificate = 0
         var targets: [TargetFacts] = []
-        targets.reserveCapacity(targetSet.rows.count)
-        for (position, row) in targetSet.rows.enumerated() {
-            // The rows and the three lists are all sorted by target ID, so one pass matches them.
-            while nextMaintained < maintained.count, maintained[nextMaintained].target < row.id { nextMaintained += 1 }
-            while nextFlapping < flapping.count, flapping[nextFlapping] < row.id { nextFlapping += 1 }
-            while nextCertificate < certificates.count, certificates[nextCertificate].target < row.id { nextCertificate += 1 }
-            let isMaintained = nextMaintained < maintained.count && maintained[nextMaintained].target == row.id
-            let hasCertificate = nextCertificate < certificates.count && certificates[nextCertificate].target == row.id
-            let target = targetSet.targets[position]
-            if members.contains(where: { $0.utf8.count == target.name.utf8.count && $0 == target.name }) { continue }
+        targets.reserveCapacity(facts.reading.count)
+        for status in facts.reading {
+            // The reading and the two lists are all sorted by target ID, so one pass matches them.
+            let id: TargetID = status.id
+            while nextMaintained < maintained.count, maintained[nextMaintained].target < id { nextMaintained += 1 }
+            while nextCertificate < certificates.count, certificates[nextCertificate].target < id { nextCertificate += 1 }
+            let isMaintained = nextMaintained < maintained.count && maintained[nextMaintained].target == id
+            let hasCertificate = nextCertificate < certificates.count && certificates[nextCertificate].target == id
+            let name: String = status.name
+            if members.contains(where: { $0.utf8.count == name.utf8.count && $0 == name }) { continue }
             targets.append(
                 TargetFacts(
-                    target, row, isBlind: targetSet.isBlind || row.hasNoData,
-                    isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
-                    isMaintained ? maintained[nextMaintained] : nil,
-                    certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil, resumedAt: resumedAt))
-            if !isMaintained, let item = targetSet.warnings.item(of: row.id) { targets[targets.count - 1].warnings = item.kinds }
+                    status, isMaintained ? maintained[nextMaintained] : nil,
+                    certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil))
         }
         return targets
     }

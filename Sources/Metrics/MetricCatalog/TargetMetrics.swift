@@ -14,7 +14,7 @@ extension Catalog {
             }),
         .gauge(
             "quorum_targets_blind", help: "Whether too few probers are ready, so that the state of every target is unknown",
-            .value { !$0.hasTargetSet ? nil : $0.facts.view.targetSet.isBlind }),
+            .value { !$0.hasTargetSet ? nil : $0.facts.reading.isBlind }),
         .info(
             "quorum_target_list_info",
             help: "A constant 1 labelled by the active target list, its source node, and whether it was set by file or by hand",
@@ -57,7 +57,7 @@ extension Catalog {
             help: "Targets that are unknown because too few of their named probers are left; planned is true if maintenance is why",
             .by("probers", "missing", "titles", "planned") { view in
                 view.facts.view.proberLosses.map { loss -> ([String], Int?) in
-                    ([loss.probers, loss.missing, loss.titles(view.title), "\(loss.isPlanned)"], loss.positions.count)
+                    ([loss.probers, loss.missing, loss.titles { view.facts.reading[$0].title }, "\(loss.isPlanned)"], loss.positions.count)
                 }
             }),
         .gauge(
@@ -70,10 +70,6 @@ extension Catalog {
 extension ScrapedView {
     fileprivate var list: TargetSetChange.ListMark? { facts.view.targetSet.list }
     fileprivate var hasTargetSet: Bool { list != nil || !facts.view.targetSet.sources.isEmpty }
-
-    func title(at position: Int) -> String {
-        position < facts.targetTitles.count ? facts.targetTitles[position] : facts.view.targetSet.targets[position].name
-    }
 }
 
 extension TargetFacts {

@@ -3,8 +3,8 @@ public import RaftCore
 
 /// The leader's view after a successful leadership check (ReadIndex), with the data that only the leader tracks.
 public struct ViewFacts: Sendable {
-    /// The view as of the last applied entry. `term` and `index` identify that entry.
-    public var view: ClusterHealthView
+    /// The reading of the view as of the last applied entry. `term` and `index` identify that entry.
+    public var reading: ViewReading
     public var term: Term
     public var index: LogIndex
     /// The link matrix is left out in a cluster with more members than this, because its size is quadratic.
@@ -12,14 +12,14 @@ public struct ViewFacts: Sendable {
     public var tracking: LeaderTracking
     /// The latest report that the leader has from each prober.
     public var targetReports: [TargetReport] = []
-    /// The targets' titles, in the order of the target set. If this is empty, the targets' names are used.
-    public var targetTitles: [String] = []
     /// The certificates of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
     public var decisions: DecisionFacts = DecisionFacts()
     /// Whether the target has a verdict, or this node has finished a probe of it. A target that still waits for its first probe is not
     /// reported as having no data.
     public var isProbed: @Sendable (TargetID) -> Bool = { _ in true }
+
+    public var view: ClusterHealthView { reading.view }
 
     /// The default of `linkMatrixMaximumMembers`.
     public static let defaultLinkMatrixMaximumMembers = 32
@@ -63,10 +63,10 @@ public struct ViewFacts: Sendable {
     }
 
     public init(
-        view: ClusterHealthView, term: Term, index: LogIndex, tracking: LeaderTracking,
+        _ reading: ViewReading, term: Term, index: LogIndex, tracking: LeaderTracking,
         linkMatrixMaximumMembers: Int = ViewFacts.defaultLinkMatrixMaximumMembers
     ) {
-        self.view = view
+        self.reading = reading
         self.term = term
         self.index = index
         self.tracking = tracking

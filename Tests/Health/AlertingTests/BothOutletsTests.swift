@@ -12,7 +12,7 @@ struct BothOutletsTests {
 
     private func series(of view: ClusterHealthView, isProbed: Bool = true) -> [[Target.Label]] {
         var facts: ViewFacts = ViewFacts(
-            view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
+            ViewReading(view), term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
         facts.decisions.delivers = true
         facts.isProbed = { _ in isProbed }
         guard case .gauge(let samples)? = Catalog.viewFamilies(facts).first(where: { $0.name == "quorum_alert_due" })?.points else {
@@ -151,9 +151,10 @@ struct BothOutletsTests {
         world.wait(until: 310)
         let due: DueAlerts = DueAlerts(ViewReading(world.view), sender: OutageWorld.sender)
         let names: [[String]] = ["gateway", "db"].map { name in
-            FiringAlerts(world.rules.firing, in: SilenceScope([name], in: ViewReading(world.view)), due: due, silences: []) { _ in nil }.chosen.map {
-                $0.labels["alertname"]
-            }
+            FiringAlerts(world.rules.firing, in: SilenceScope([name], in: ViewReading(world.view)), due: due, silences: []) { _ in nil }
+                .chosen.map {
+                    $0.labels["alertname"]
+                }
         }
         #expect(names == [["QuorumServerDown"], ["QuorumServerWaiting"]])
     }

@@ -8,12 +8,13 @@ extension ExampleFacts {
     /// The cluster of `view()`, which also watches targets in every state.
     static func watchingView(isBlind: Bool = false, ownHold: String? = nil) -> ViewFacts {
         var facts = view()
-        facts.view = facts.view.watching(targetSet(isBlind: isBlind, ownHold: ownHold))
+        let targetSet = targetSet(isBlind: isBlind, ownHold: ownHold)
+        let titles = targetSet.targets.map { $0.name == "shop" ? "Web shop" : $0.name }
+        facts.reading = ViewReading(facts.view.watching(targetSet), titles: titles)
         facts.targetReports = [
             TargetReport(observer: alpha, isFit: true, knownThrough: TargetID(9), exceptions: [lost(2), lost(3)]),
             TargetReport(observer: beta, isFit: true, knownThrough: TargetID(9), exceptions: [lost(3)]),
         ]
-        facts.targetTitles = facts.view.targetSet.targets.map { $0.name == "shop" ? "Web shop" : $0.name }
         facts.targetCertificates = [
             ViewFacts.TargetCertificate(target: TargetID(4), expiry: WallTime(milliseconds: 1_774_000_000_000))
         ]

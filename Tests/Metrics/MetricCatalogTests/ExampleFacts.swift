@@ -100,7 +100,7 @@ enum ExampleFacts {
             membership: membership, rows: rows, clusterTime: ClusterTime(milliseconds: 5_000), wallTime: noon, transitions: [],
             links: links,
             unwatchedMilliseconds: 65_250)
-        return ViewFacts(view: view, term: Term(7), index: LogIndex(1_041), tracking: tracking())
+        return ViewFacts(ViewReading(view), term: Term(7), index: LogIndex(1_041), tracking: tracking())
     }
 
     private static func upRow(_ name: String, applied: UInt64, electionsWon: UInt64) -> MemberRow {

@@ -37,7 +37,7 @@ import Testing
         view.rows[NodeID(1)] = MemberRow(name: "twin", role: .voter, address: "a:1", webURL: "http://a")
         view.rows[NodeID(2)] = MemberRow(name: "twin", role: .voter, address: "b:1", webURL: "http://b")
         let families = Catalog.viewFamilies(
-            ViewFacts(view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(9))))
+            ViewFacts(ViewReading(view), term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(9))))
         try families.validate()
     }
 
@@ -46,7 +46,8 @@ import Testing
         var rows = facts.view.rows
         let filesystems = (0..<1_000).map { HealthSample.Filesystem(mountpoint: "/\($0 / 2)", sizeBytes: .max, availableBytes: .max) }
         rows.updateEach { _, row in row.sample?.resources.filesystems = filesystems }
-        facts.view = ClusterHealthView(membership: facts.view.membership, rows: rows, clusterTime: nil, wallTime: nil, transitions: [])
+        facts.reading = ViewReading(
+            ClusterHealthView(membership: facts.view.membership, rows: rows, clusterTime: nil, wallTime: nil, transitions: []))
         let families = Catalog.viewFamilies(facts)
         try families.validate()
         let sizes = try #require(families.first { $0.name == "quorum_member_filesystem_size_bytes" })
@@ -64,7 +65,8 @@ import Testing
             row.sample?.resources.memoryTotalBytes = .max
             row.sample?.resources.cpuUsageMillionths = .max
         }
-        facts.view = ClusterHealthView(membership: facts.view.membership, rows: rows, clusterTime: nil, wallTime: nil, transitions: [])
+        facts.reading = ViewReading(
+            ClusterHealthView(membership: facts.view.membership, rows: rows, clusterTime: nil, wallTime: nil, transitions: []))
         let families = Catalog.viewFamilies(facts)
         try families.validate()
         let answer = try promtoolCheck(TextFormat.text.render(families))
@@ -100,6 +102,6 @@ import Testing
         }
         let view = ClusterHealthView(
             membership: unnamed.view.membership, rows: rows, clusterTime: nil, wallTime: nil, transitions: [], links: unnamed.view.links)
-        return Catalog.viewFamilies(ViewFacts(view: view, term: Term(1), index: LogIndex(1), tracking: unnamed.tracking))
+        return Catalog.viewFamilies(ViewFacts(ViewReading(view), term: Term(1), index: LogIndex(1), tracking: unnamed.tracking))
     }
 }

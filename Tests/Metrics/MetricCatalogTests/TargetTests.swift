@@ -20,9 +20,10 @@ import Testing
     @Test func aTargetIsUpSinceTheLastTimeWithoutAViewAndDownSinceItWentDown() {
         var facts = ExampleFacts.watchingView()
         let (view, state, end) = (facts.view, TargetsState(facts), WallTime(milliseconds: 1_772_366_399_500))
-        facts.view = ClusterHealthView(
-            membership: view.membership, rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime, transitions: [],
-            unwatched: [Unwatched(from: WallTime(milliseconds: 0), to: end)].compactMap { $0 }, targetSet: view.targetSet)
+        facts.reading = ViewReading(
+            ClusterHealthView(
+                membership: view.membership, rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime, transitions: [],
+                unwatched: [Unwatched(from: WallTime(milliseconds: 0), to: end)].compactMap { $0 }, targetSet: view.targetSet))
         #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db1:5432",role="target"} 1772366399.5"#))
         #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db2:5432",role="target"} 1772366399.25"#))
         #expect(TargetsState(facts) != state, "rendered series are not reused")
@@ -82,7 +83,7 @@ import Testing
             isBlind: false,
             events: [], revision: 9, chain: 1)
         var facts = ExampleFacts.view()
-        facts.view = facts.view.watching(empty ?? TargetSet())
+        facts.reading = ViewReading(facts.view.watching(empty ?? TargetSet()))
         #expect(lines(facts).filter { $0.contains("target") }.count == 7, "an empty list is a list")
     }
 
@@ -119,7 +120,7 @@ import Testing
                 )
             }, targets: (1...count).map { Target(name: "t\($0)", address: "t\($0):1") }, lastID: TargetID(count), list: nil,
             files: NodeMap(), maintained: [], isBlind: false, events: [], revision: 1, chain: 0)
-        facts.view = facts.view.watching(targetSet ?? TargetSet())
+        facts.reading = ViewReading(facts.view.watching(targetSet ?? TargetSet()))
         facts.targetReports = [
             TargetReport(
                 observer: ExampleFacts.alpha, isFit: true, knownThrough: TargetID(count), exceptions: (1...count).map(ExampleFacts.lost)),

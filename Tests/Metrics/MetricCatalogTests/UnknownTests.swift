@@ -88,9 +88,10 @@ import Testing
         rows[ExampleFacts.beta]?.state = .down
         rows[ExampleFacts.beta]?.isUp = false
         rows[ExampleFacts.beta]?.downReason = .refused
-        facts.view = ClusterHealthView(
-            membership: facts.view.membership, rows: rows, clusterTime: facts.view.clusterTime, wallTime: facts.view.wallTime,
-            transitions: [], links: facts.view.links)
+        facts.reading = ViewReading(
+            ClusterHealthView(
+                membership: facts.view.membership, rows: rows, clusterTime: facts.view.clusterTime, wallTime: facts.view.wallTime,
+                transitions: [], links: facts.view.links))
         let after = lines(Catalog.viewFamilies(facts)).filter { $0.contains(#"member="beta""#) }.map { $0.prefix { $0 != "{" } }
         #expect(Set(before).isSuperset(of: ["quorum_member_cpu_usage_ratio", "quorum_heartbeat_rtt_seconds", "quorum_member_raft_term"]))
         #expect(
@@ -109,7 +110,7 @@ import Testing
             membership: remaining, rows: facts.view.rows, clusterTime: facts.view.clusterTime, wallTime: facts.view.wallTime,
             transitions: [], links: facts.view.links)
         let lines = self.lines(
-            Catalog.viewFamilies(ViewFacts(view: view, term: facts.term, index: facts.index, tracking: facts.tracking)))
+            Catalog.viewFamilies(ViewFacts(ViewReading(view), term: facts.term, index: facts.index, tracking: facts.tracking)))
         #expect(!lines.isEmpty && !lines.contains { $0.contains("gamma") })
     }
 
@@ -129,5 +130,5 @@ func viewOfUnknown(_ names: [String]) -> ViewFacts {
     let view = ClusterHealthView(
         membership: Membership(clusterID: ClusterID(high: 1, low: 2), members: members), rows: NodeMap(), clusterTime: nil, wallTime: nil,
         transitions: [])
-    return ViewFacts(view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1_000)))
+    return ViewFacts(ViewReading(view), term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1_000)))
 }

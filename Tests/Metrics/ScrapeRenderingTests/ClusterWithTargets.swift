@@ -10,6 +10,7 @@ struct ClusterWithTargets {
     private var maintained: [TargetSetChange.Maintained] = []
     private var isBlind = false
     private var members = ["a"]
+    private var titlePrefix = ""
     private var revision: UInt64 = 1
     private var milliseconds: UInt64 = 1_000_000
 
@@ -19,7 +20,7 @@ struct ClusterWithTargets {
             Target(name: "t\(number)", address: "t\(number):1", labels: [Target.Label(name: "rack", value: "r\(number / 40)")])
         }
         facts = ViewFacts(
-            view: ClusterHealthView(), term: Term(1), index: .zero, tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
+            ViewReading(ClusterHealthView()), term: Term(1), index: .zero, tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
         show()
     }
 
@@ -56,6 +57,12 @@ struct ClusterWithTargets {
         let target = targets[position]
         targets[position] = Target(name: target.name, address: target.address, labels: [Target.Label(name: "rack", value: rack)])
         commit()
+    }
+
+    /// Each target gets another title. The target set stays as it is.
+    mutating func retitle() {
+        titlePrefix += "Server "
+        show()
     }
 
     mutating func blind(_ isBlind: Bool) {
@@ -105,9 +112,11 @@ struct ClusterWithTargets {
                 Membership.Member(
                     id: NodeID(UInt64(number + 1)), name: name, role: .voter, address: "\(name):10311", webURL: "http://\(name):10310")
             })
-        facts.view = ClusterHealthView(
+        let view = ClusterHealthView(
             membership: membership, rows: NodeMap(), clusterTime: ClusterTime(milliseconds: milliseconds),
             wallTime: WallTime(milliseconds: Int64(milliseconds)), transitions: [], targetSet: targetSet ?? TargetSet())
+        let titles = targets.map { titlePrefix + $0.name }
+        facts.reading = ViewReading(view, titles: titles, after: facts.reading)
         facts.index = LogIndex(facts.index.rawValue + 1)
     }
 

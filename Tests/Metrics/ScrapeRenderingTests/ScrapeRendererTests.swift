@@ -44,7 +44,7 @@ import Zlib
             ("their holds", { $0.advance(seconds: 600) }),
             ("a target that flaps", { $0.turn(3, changeWeight: 5_500) }),
             ("a recovery", { $0.turn(20) }),
-            ("new titles", { $0.facts.targetTitles = (0..<80).map { "Server \($0)" } }),
+            ("new titles", { $0.retitle() }),
             ("a new URL", { $0.facts.decisions.url = "http://status.example/" }),
             ("the cluster's own posts", { $0.facts.decisions.delivers = true }),
             ("posted warnings", { $0.facts.decisions.sendsWarnings = true }),

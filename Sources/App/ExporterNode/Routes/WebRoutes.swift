@@ -128,8 +128,8 @@ struct WebRoutes: Sendable {
             leader: snapshot.status.id, lastContact: snapshot.lastContact, heartbeats: snapshot.counters.heartbeats,
             heartbeatFailures: snapshot.counters.heartbeatFailures, heartbeatRoundTrip: snapshot.counters.heartbeatRoundTrip,
             progress: snapshot.status.progress)
-        var view = ViewFacts(view: snapshot.view, term: snapshot.appliedTerm, index: snapshot.appliedIndex, tracking: tracking)
-        view.targetTitles = documents.reader.titles(of: snapshot.view.targetSet).all
+        let reading: ViewReading = documents.reader.reading(of: snapshot.view)
+        var view = ViewFacts(reading, term: snapshot.appliedTerm, index: snapshot.appliedIndex, tracking: tracking)
         view.targetReports = snapshot.targetReports
         view.targetCertificates = facts.watcher.certificates(of: snapshot.view.targetSet)
         view.decisions.holds = holds

@@ -63,8 +63,7 @@ extension World {
         let (view, titles): (ClusterHealthView, [String]) = try view(seen, of: node.knows, at: seen.wall, after: seen.former)
         let tracking: ViewFacts.LeaderTracking = ViewFacts.LeaderTracking(leader: Self.id(of: node, among: node.knows))
         var facts: ViewFacts = ViewFacts(
-            view: view, term: Term(UInt64(seen.term)), index: LogIndex(UInt64(node.applied)), tracking: tracking)
-        facts.targetTitles = titles
+            ViewReading(view, titles: titles), term: Term(UInt64(seen.term)), index: LogIndex(UInt64(node.applied)), tracking: tracking)
         facts.isProbed = { _ in node.probesWithoutResult > 0 }
         facts.decisions.dueFindings = findings.due
         facts.decisions.url = "http://\(node.name):10310"
