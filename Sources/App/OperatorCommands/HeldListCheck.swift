@@ -2,14 +2,13 @@ import ClusterHealth
 package import ExporterConfiguration
 package import Findings
 import RaftCore
-import StatusDocuments
 package import WatchList
 import WireFormat
 
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {
-    /// Returns a finding if `--watch.protect` keeps the node's current target files from replacing the active list, or will do so once the
-    /// node reads them. Returns advice if the lists cannot be compared. Returns nil otherwise, and also if the node belongs to no cluster
+    /// Returns a finding if `--watch.protect` holds back a part of the node's current target files, or will do so once the node
+    /// reads them. Returns advice if the lists cannot be compared. Returns nil otherwise, and also if the node belongs to no cluster
     /// yet.
     package static func finding(_ configuration: NodeConfiguration, modules: ListModules) -> Finding? {
         guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
@@ -22,15 +21,11 @@ package enum HeldListCheck {
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
             let reading: LoadedTargets = try files.read()
             let targetSet: TargetSet = state.view.targetSet
-            let list: ListDigest = reading.list(of: own, in: targetSet).digest
-            var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
-            if !known.withholds(list, from: reading, of: own, in: targetSet, isProtected: true) {
-                guard targetSet.isStale(list, of: own),
-                    !targetSet.supersedes(list, formerReadings: known.record(reading, as: list, accepted: targetSet.files[own]), of: own)
-                else { return nil }
-            }
-            let held: HeldListDocument = HeldListDocument(
-                files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list), isReadOnly: files.hasReadOnlyFile())
+            var records: FileRecords = FileRecords(storagePath: configuration.storagePath)
+            let situation: FileSituation = FileSituation(of: own, in: state.view, leader: nil)
+            guard let changes = records.decide(about: reading, situation, targetSet).held else { return nil }
+            let held: HeldList = HeldList(
+                changes, files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list), isReadOnly: files.hasReadOnlyFile())
             return Finding(.listHeld, cause: "the target list is held. " + held.explanation)
         } catch is RecoveryError {
             // The store of a node that has not joined yet has no data.

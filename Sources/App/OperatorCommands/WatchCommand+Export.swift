@@ -86,8 +86,8 @@ extension WatchCommand {
         }
 
         /// Waits until the node has read the exported file, and the cluster has accepted it. Only warns if the wait times out or the node
-        /// is gone. With `--watch.protect`, an edit takes effect only if the file matched the active list before. If the user edited the
-        /// file too early, the node would never see it match.
+        /// is gone. With `--watch.protect`, an edit replaces the list only if the file matched the active list before. If the user edited
+        /// the file too early, the node would never see it match.
         private func awaitAcceptance(after first: SavedState) throws {
             let deadline: Double = SystemCalls.monotonicSeconds() + limit.timeout
             var state: SavedState? = first

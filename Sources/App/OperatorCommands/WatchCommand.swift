@@ -67,7 +67,8 @@ extension WatchCommand {
             abstract: "Replaces the active target list.",
             discussion: """
                 The files have the format of Prometheus's file_sd_configs, in YAML or JSON. This command reads them, so the nodes do not \
-                need them. The new list stays active until you apply another one, or edit a node's --watch.file.
+                need them. If the new list differs from a node's --watch.file, an edit of that file adds its new targets. The \
+                rest of the edit is held until the files are equal on all nodes that have them, which must be at least two.
                 """)
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")

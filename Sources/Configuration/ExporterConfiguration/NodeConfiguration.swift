@@ -151,7 +151,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         /// Whether `/metrics` has each target's counts of results, its phases and its HTTP status.
         public var exportsDetails: Bool = false
         public var thresholds: WarningThresholds = WarningThresholds()
-        /// Whether an edit of a target file takes effect only if the file matched the active list before (`--watch.protect`).
+        /// Whether `FileMemory` decides what an edit of the target files does (`--watch.protect`).
         public var protectsList: Bool = true
         /// Whether the built-in HTTP probe follows redirects.
         public var followsRedirects: Bool = true

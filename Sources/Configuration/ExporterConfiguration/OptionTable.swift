@@ -145,7 +145,7 @@ public enum OptionTable {
         parse: ValueParsers.path)
     static let watchProtect: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.protect", "", .boolean, default: "true",
-        help: "Applies an edit of `--watch.file` only if the file matched the active list before, so a stale copy deletes no targets.",
+        help: "Lets an edit of an outdated `--watch.file` only add targets, until the nodes have equal files.",
         parse: ValueParsers.boolean)
     static let watchFollowRedirects: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.follow-redirects", "", .boolean, default: "true",

@@ -34,6 +34,9 @@ public enum FeatureLevel {
     /// The level of version 2.1.0. From this level on, voters tell the leader their clocks. No log entry requires this level.
     public static let majorityTime: UInt32 = 13
 
+    /// From this level on, a leader takes `TargetSetCommand.edit`. No log entry requires this level.
+    public static let listEdits: UInt32 = 13
+
     /// The level of this program.
     public static let own: UInt32 = majorityTime
 }
@@ -46,6 +49,7 @@ extension TargetSetCommand {
         // This command only ends maintenance that the view already has, so every member understands the change.
         case .end: 0
         case .maintain, .offer: FeatureLevel.targets
+        case .edit(let edit): edit.list?.requiredLevel ?? FeatureLevel.targets
         // Imported targets with check labels (`Target.Check`) do not need `FeatureLevel.checks`. `dueLevel` raises the level for them.
         case .poll(let report): report.listed.targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.modules
         case .dropSource: FeatureLevel.modules
@@ -58,6 +62,7 @@ extension TargetSetCommand {
     var awaitedLevel: UInt32 {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list.awaitedLevel
+        case .edit(let edit): edit.list?.awaitedLevel ?? requiredLevel
         // A source's other changes must not wait for an old member, which has no result for a module that it does not know.
         case .poll, .end, .maintain, .offer, .dropSource, .plan, .cancel, .windows, .notice: requiredLevel
         }

@@ -5,9 +5,10 @@ public struct MemberSetup: Equatable, Sendable {
     public var filesVersion: String = ""
     /// Whether the member's web port requires a password. Nil in old stores.
     public var hasWebPassword: Bool?
-    /// Whether `--watch.protect` keeps the member's target file from being applied. Nil after each start, until the member has found that
-    /// out.
+    /// Whether the member holds back a part of its target files. Nil after each start, until the member has found that out.
     public var isListHeld: Bool?
+    /// Whether the member has a `--watch.file`. Nil from version 2.0.
+    public var hasTargetFiles: Bool?
     /// Which of the member's certificates expires first, such as `the member certificate`. Empty if none expires soon.
     public var certificate: String = ""
     public var certificateExpiry: WallTime?

@@ -263,16 +263,17 @@ extension Finding {
                 of: "maintenance windows", flag: "--maintenance.file", alert: "QuorumMaintenanceFilesDiffer",
                 explainedBy: .maintenanceFileRefused)
         case .listHeld:
-            // The member reports a name if the file is read-only.
             FindingRow(
                 scope: .member, title: "The target list of \(subject) is held.",
-                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.remedies(isReadOnly: !names.isEmpty))",
+                inquiry: "It is no edit of the active list. \(concernedTargets)On \(subject): "
+                    + HeldListDocument.remedies(isReadOnly: names.first == HeldList.readOnlyMark),
                 alert: "QuorumWatchListHeld", isAboutFiles: true)
         case .listDiffers:
             FindingRow(
                 scope: .member, title: "The target list of \(subject) differs from the active one.",
-                advice: "The files of --watch.file should be the same on all nodes.", alert: "QuorumWatchListDiffers", settlingSeconds: 60,
-                holdSeconds: 3_600, explainedBy: [.fileUnreadable])
+                advice: "Bring the files up to date, or make them the active list with 'quorum-exporter watch apply FILE'.",
+                inquiry: concernedTargets + askThere, alert: "QuorumWatchListDiffers", settlingSeconds: 60, holdSeconds: 3_600,
+                explainedBy: [.fileUnreadable])
         case .listSuperseded:
             FindingRow(
                 scope: .member, level: .notice, title: "The target list of \(subject) is superseded by 'watch apply'.",
@@ -334,10 +335,7 @@ extension Finding {
         return "\(learners) no vote. Run 'quorum-exporter members promote \(first)'."
     }
 
-    private var someTargets: String {
-        let shown: [String] = names.prefix(3).map(Words.shortened)
-        return shown.isEmpty ? "a target" : Words.list(shown + (count > shown.count ? ["\(Words.number(count - shown.count)) more"] : []))
-    }
+    private var someTargets: String { names.isEmpty ? "a target" : Self.someTargets(Array(names.prefix(3)), of: count) }
 
     private func refusal(of file: String, alert: String, explainedBy: [FindingKind] = [.reloadFailed]) -> FindingRow {
         FindingRow(

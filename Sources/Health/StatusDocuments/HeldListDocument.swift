@@ -1,7 +1,7 @@
-/// A target list from this node's files that has not become active, because `--watch.protect` holds it back.
+/// This node's target files, while the node holds back a part of what they would change.
 public struct HeldListDocument: Codable, Equatable, Sendable {
     public var files: [String]
-    /// How many active targets are missing from the held list.
+    /// How many active targets are missing from the files.
     public var wouldRemove: Int
     /// True if a file cannot be changed in place, as that of a ConfigMap. Absent otherwise.
     public var isReadOnly: Bool?
@@ -18,11 +18,10 @@ public struct HeldListDocument: Codable, Equatable, Sendable {
         self.isReadOnly = isReadOnly ? true : nil
     }
 
-    /// Why the list is held, and the two ways to resolve that.
-    public var explanation: String {
-        let loss: String = wouldRemove == 0 ? "" : ", and would remove \(Words.number(wouldRemove)) target\(wouldRemove == 1 ? "" : "s")"
+    /// The two ways to make the files and the active list equal.
+    public var remedies: String {
         let isPlain: Bool = files.count == 1 && files[0].allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
-        return "It is no edit of the active list\(loss). " + Self.remedies(isPlain ? files[0] : "FILE", isReadOnly: isReadOnly == true)
+        return Self.remedies(isPlain ? files[0] : "FILE", isReadOnly: isReadOnly == true)
     }
 
     public static func remedies(_ file: String = "FILE", isReadOnly: Bool) -> String {

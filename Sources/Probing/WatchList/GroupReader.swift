@@ -119,7 +119,8 @@ struct GroupReader {
             notes.warn(place, "\(text.quoted) seems to have several fields, and is probed as \(target.address.quoted). \(Self.relabelling)")
         }
         let listed = ListedTarget(
-            target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place))
+            target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place),
+            isExample: settings.isExample)
         targets.append(listed)
         var kind: Guess.Kind = Guess.Kind(of: listed)
         if settings.probe.module != nil {

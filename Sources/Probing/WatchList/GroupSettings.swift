@@ -8,6 +8,8 @@ struct GroupSettings {
     private(set) var labels: [Target.Label] = []
     /// The name that the group gives to its only target.
     private(set) var member: String?
+    /// Whether the group has the label `quorum_example`, which is not published.
+    private(set) var isExample: Bool = false
     let probe: GroupProbe
 
     /// Interprets a group's labels as the file has them, and adds errors and warnings to `notes`.
@@ -19,6 +21,7 @@ struct GroupSettings {
         var texts: [String: LabelText] = written
         probe = GroupProbe(&texts, context, notes: &notes)
         member = texts.removeValue(forKey: "member")?.text
+        if texts[WatchFiles.exampleLabel]?.text == "true" { isExample = texts.removeValue(forKey: WatchFiles.exampleLabel) != nil }
         readLabels(texts, &notes)
     }
 

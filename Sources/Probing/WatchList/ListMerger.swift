@@ -13,7 +13,8 @@ struct ListMerger {
     private var further: [ListedTarget] = []
     private var modulePlaces: [String: Remark.Place] = [:]
     private var content: ContentDigest = ContentDigest()
-    private var hasTemplate: Bool = false
+    private var templates: [String] = []
+    private var examples: [String] = []
     private var entriesLeft = GroupReader.maximumEntries
 
     /// Reports a path or pattern that matches no file. A missing path is an error and removes no targets, because an editor may be about to
@@ -46,6 +47,10 @@ struct ListMerger {
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
+            if !reader.targets.isEmpty, reader.targets.allSatisfy(\.isExample) {
+                templates.append(path)
+                examples += reader.targets.map(\.target.name)
+            }
             modulePlaces.merge(reader.targets.lazy.map { ($0.module, $0.place) }) { first, _ in first }
             errors.add(reader.notes.errors)
             for listed in reader.targets where listed.target.hasChecks && reader.notes.errors.isEmpty {
@@ -74,7 +79,7 @@ struct ListMerger {
         }
         guard case .nothing = root.content else { return root }
         guard bytes.contains(WatchFiles.templateStart.utf8) else { throw empty }
-        hasTemplate = true
+        templates.append(path)
         return root
     }
 
@@ -118,7 +123,7 @@ struct ListMerger {
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return LoadedTargets(
             list: masked ?? written, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
-            locations: locations, unmasked: masked == nil ? nil : written, isTemplate: hasTemplate && known.isEmpty,
+            locations: locations, unmasked: masked == nil ? nil : written, templates: templates, examples: examples.sorted(),
             modulePlaces: modulePlaces, content: content.value, files: files)
     }
 }

@@ -9,6 +9,7 @@ struct ListedTarget {
     /// The module's name as written, or the one that was guessed.
     let module: String
     let place: Remark.Place
+    var isExample: Bool = false
 
     /// Whether both targets have the same address, and modules that probe it differently.
     func isAnotherProbe(of other: ListedTarget) -> Bool {

@@ -17,8 +17,10 @@ public struct LoadedTargets: Equatable, Sendable {
     public let locations: [String: Remark.Place]
     /// The list without masking, if that differs from `list`.
     let unmasked: TargetList?
-    /// Whether the list is empty because a file is the template of `init`.
-    let isTemplate: Bool
+    /// The paths of the files that are templates: that of `init`, or an example list.
+    let templates: [String]
+    /// The names of the example lists' targets, sorted.
+    let examples: [String]
     /// The names of the targets' modules, as the files write them, each with the position of its first target.
     public let modulePlaces: [String: Remark.Place]
     /// The digest of the files' content (`ContentDigest.value`).
@@ -39,6 +41,18 @@ public struct LoadedTargets: Equatable, Sendable {
         let accepted: ListDigest? = targetSet.files[node]
         guard let unmasked, active?.differs(from: list.digest) == true else { return list }
         return [active, accepted].contains { $0?.differs(from: unmasked.digest) == false } ? unmasked : list
+    }
+
+    /// What `FileMemory` needs to know about the files, whose list is `list`.
+    public func reading(of list: TargetList, formerReadings: [ListDigest]) -> FileReading {
+        FileReading(list, formerReadings: formerReadings, templates: templates.map(NameKey.of), examples: examples)
+    }
+
+    /// Whether the files are only a template, which would replace real targets. It must not, even without `--watch.protect`.
+    public func isTemplate(replacing targetSet: TargetSet, of node: NodeID) -> Bool {
+        guard !templates.isEmpty, list.targets.count <= examples.count else { return false }
+        let isEdit: Bool = [targetSet.files[node], targetSet.list?.digest].allSatisfy { $0?.differs(from: list.digest) == true }
+        return isEdit && !targetSet.listedTargets.isEmpty
     }
 
     /// Guesses which list the same files produced before an upgrade, by reading them again with other modules. If the list now uses a

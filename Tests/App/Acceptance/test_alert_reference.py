@@ -70,7 +70,7 @@ CONDITIONS = {
     "QuorumUnwatched": "The monitoring has had a gap in the last day.",
     "QuorumViewStale": "The cluster has a leader but commits nothing, as when most voters cannot write to disk.",
     "QuorumWatchListDiffers": "A node's target file differs from the active list.",
-    "QuorumWatchListHeld": "A node has not applied an edit, because its target file was out of date.",
+    "QuorumWatchListHeld": "A node holds back a part of its target file, because the file was out of date.",
     "QuorumWatchListRefused": "A node's target file has an error.",
     "QuorumWatchdog": "Always, for a dead man's switch.",
     "QuorumWebCertificateEnds": "The certificate of a node's web port expires soon, or has expired.",

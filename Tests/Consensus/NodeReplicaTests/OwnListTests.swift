@@ -117,7 +117,7 @@ import WireFormat
     }
 
     @Test func aListThatIsRefusedAgainIsSentLessAndLessOften() throws {
-        var list = OwnList(of: try loneNode().node.own, isProtected: false)
+        var list = OwnList(of: try loneNode().node.own)
         func refusals(_ reasons: String...) -> [Duration] {
             reasons.map { reason in
                 _ = list.responded(.refused(reason), hasUploadTurn: false)

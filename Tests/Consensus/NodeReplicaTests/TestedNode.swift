@@ -22,7 +22,7 @@ struct TestedNode {
     ///   - rounds: follow the memberships in the log.
     init(
         _ start: NodeSettings.Start = .member, stored memberships: [Membership] = [], firstPeers: [PeerEndpoint] = [],
-        provesNames: Bool = false, rounds: [HealthRound] = [], protectsList: Bool = false
+        provesNames: Bool = false, rounds: [HealthRound] = []
     ) throws {
         let contents: [LogEntry.Content] = memberships.map { .membership($0) } + rounds.map { .command(HealthRoundCoding.encode($0)) }
         let entries = contents.enumerated().map { LogEntry(index: LogIndex(UInt64($0.offset) + 1), term: Term(1), content: $0.element) }
@@ -34,10 +34,9 @@ struct TestedNode {
                 raft: try RaftConfiguration(heartbeatInterval: .milliseconds(100), electionTimeout: .seconds(1)), observer: .standard,
                 rounds: .standard, verdict: VerdictSettings()),
             recovered: state, seed: 1, at: moment)
-        var settings: NodeSettings = NodeSettings(
+        let settings: NodeSettings = NodeSettings(
             own: TestedNode.own, hello: Guests.hello("a", incarnation: 7, clusterID: memberships.isEmpty ? nil : TestedNode.clusterID),
             start: start, firstPeers: firstPeers, newClusterID: TestedNode.clusterID, provesNames: provesNames)
-        settings.protectsList = protectsList
         node = Node(settings: settings, replica: replica)
         carryOut(node.start(at: moment))
     }

@@ -214,11 +214,15 @@ enum Examples {
             .maintain(NodeID(.max), maintenance), .maintain(NodeID(1), nil),
             .add(newcomer), .promote(NodeID(.max)), .demote(NodeID(0)), .remove(NodeID(3)), .replace(NodeID(0), with: newcomer),
         ]
+        func edit(_ list: TargetList?) -> OperatorRequest.Command {
+            let file = TargetSetChange.File(node: NodeID(9), digest: TargetList([]).digest)
+            return .changeTargetSet(.edit(ListEdit(file: file, name: "b", basis: .max, result: TargetList(targets).digest, list: list)))
+        }
         let commands =
             changes.map { OperatorRequest.Command.changeMembership($0) }
             + [
                 .transferLeadership(nil), .transferLeadership(NodeID(0)), .changeTargetSet(.apply(TargetList(targets), at: "a")),
-                .changeTargetSet(.offer(TargetList([]).digest, of: NodeID(9))),
+                .changeTargetSet(.offer(TargetList([]).digest, of: NodeID(9))), edit(nil), edit(TargetList(targets)),
                 .changeTargetSet(.file(TargetList([]), of: NodeID(9), name: "b")), .changeTargetSet(.maintain(["db1:5432"], maintenance)),
                 .changeTargetSet(.maintain(["db1:5432", "db2:5432"], nil)), .changeTargetSet(.plan(schedule.plans[0])),
                 .changeTargetSet(.cancel(schedule.plans)), .changeTargetSet(.windows(schedule.plans)), .changeTargetSet(.windows([])),

@@ -26,10 +26,6 @@ def wait_for_count(cluster, count, name="a"):
 def test_the_stale_file_of_a_replaced_machine_deletes_nothing(tmp_path, start_cluster):
     file, flags = tmp_path / "targets.yml", ["--watch.file=targets.yml"]
 
-    def append():
-        with open(file, "a") as stream:
-            stream.write(ONE_MORE)
-
     def check_config():
         return cluster.succeed("check-config", *flags, "--cluster.member=c", "--storage.path=c", name="c")
 
@@ -52,15 +48,16 @@ def test_the_stale_file_of_a_replaced_machine_deletes_nothing(tmp_path, start_cl
     def has_read_the_edit():
         assert "read a list of 1 targets" in cluster.log("c")
     eventually(has_read_the_edit, pause=0.2)
+    wait_for_count(cluster, 61, "c")
     cluster.kill("c")
     assert "the target list is held" in check_config(), "from the store"
     cluster.start("c", *flags)
     eventually(is_held, pause=0.2)
-    assert len(cluster.targets()) == 60
+    assert len(cluster.targets()) == 61
 
-    assert cluster.succeed("watch", "export", "--output=targets.yml", "--timeout=60", name="c") == "targets.yml has 60 targets\n"
-    append()
-    wait_for_count(cluster, 61)
+    assert cluster.succeed("watch", "export", "--output=targets.yml", "--timeout=60", name="c") == "targets.yml has 61 targets\n"
+    file.write_text(file.read_text().replace(f"{HOST}:60", f"{HOST}:59"))
+    wait_for_count(cluster, 60)
     assert file.stat().st_mode & 0o777 == 0o640 and "held" not in check_config()
 
     # A restarted node without a quorum has applied nothing yet.
@@ -150,23 +147,22 @@ def test_a_file_without_a_list_removes_no_target(tmp_path, start_cluster, flags)
         cluster.kill("a")
         file.write_text(TEMPLATE + ONE_MORE)
         cluster.start("a")
+        wait_for_count(cluster, 61)
         assert "would remove 60 targets" in finding(cluster, "list_held")
     file.unlink()
     assert "watch export --output" in finding(cluster, "list_refused")
-    assert len(cluster.targets()) == 60
+    assert len(cluster.targets()) == (60 if flags else 61)
     cluster.succeed("watch", "export", "--output=targets.yml", "--timeout=60")
     file.write_text("[]\n")
     wait_for_count(cluster, 0)
 
 
-@pytest.mark.parametrize(("edit", "count"), [(TEMPLATE + SIXTY, 60), ("[]\n", 0)], ids=["targets", "none"])
-def test_an_edit_applies_after_the_guides_test_target_was_deleted(tmp_path, start_cluster, edit, count):
+@pytest.mark.parametrize(("edit", "count"), [(TEMPLATE + SIXTY, 60), (TEMPLATE + "[]\n", 0)], ids=["targets", "none"])
+def test_the_guides_test_target_can_be_replaced(tmp_path, start_cluster, edit, count):
     file = tmp_path / "targets.yml"
     file.write_text(TEMPLATE + ONE_MORE)
     cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", names="a")
     wait_for_count(cluster, 1)
-    file.write_text(TEMPLATE)
-    assert "would remove 1 target" in finding(cluster, "list_held")
     file.write_text(edit)
     wait_for_count(cluster, count)
 

@@ -49,7 +49,6 @@ struct NodeCore {
         var settings: NodeSettings = NodeSettings(
             own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
             newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
-        settings.protectsList = configuration.watch.protectsList
         settings.prefersStoredHost = configuration.web.prefersStoredHost
         let node: Node = Node(settings: settings, replica: replica)
         let events: EventInbox? = configuration.events.isOn ? EventInbox(startingFrom: node.published) : nil

@@ -51,14 +51,13 @@ struct NodeInspection: Sendable {
 
     private func ownList() async -> Finding? {
         if let refused = Finding(.listRefused, of: member, remarks: await driver.errors(of: facts.ownList) ?? []) { return refused }
-        if let held = await driver.heldDocument(of: facts.ownList) {
-            return Finding(.listHeld, of: member, names: held.isReadOnly == true ? ["read-only"] : [], cause: held.explanation)
-        }
+        if let held = facts.ownList.held { return held.finding(of: member) }
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp, let active = snapshot.view.targetSet.list, facts.ownList.differ(from: active.digest) == true else {
             return nil
         }
-        return Finding(active.isByHand ? .listSuperseded : .listDiffers, of: member)
+        if active.isByHand { return Finding(.listSuperseded, of: member) }
+        return facts.ownList.difference?.finding(of: member) ?? Finding(.listDiffers, of: member)
     }
 
     private func consensus(_ snapshot: ReplicaSnapshot) -> [Finding?] {

@@ -70,7 +70,7 @@ struct WebRoutes: Sendable {
         var node = await facts.facts(snapshot, servesView: view != nil, isStale: isStale)
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
-        if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
+        if facts.ownList.isProtected { node.targetListHeld = facts.ownList.isHeld }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.targetSet, names: latencyNames) }
         node.targetDetails = facts.watcher.details(of: snapshot.view.targetSet, names: detailNames)
         return try await scrape(node: node, view: view, request)
@@ -202,7 +202,7 @@ struct WebRoutes: Sendable {
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors.map(\.description) }
-        document.targetListHeld = await driver.heldDocument(of: facts.ownList)
+        document.targetListHeld = facts.ownList.held?.document
         document.setup = facts.setup.document(snapshot, deliveries: facts.deliveries)
         facts.modules.describe(in: &document, view: snapshot.view)
         facts.windows.describe(in: &document, view: snapshot.view)

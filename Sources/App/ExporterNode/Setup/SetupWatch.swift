@@ -47,7 +47,8 @@ final class SetupWatch: Service {
         var setup: MemberSetup = MemberSetup()
         setup.filesVersion = configuration.setup.version ?? ""
         setup.hasWebPassword = security?.hasPassword ?? false
-        setup.isListHeld = await driver.holdsList(of: ownList)
+        setup.isListHeld = ownList.isHeld
+        setup.hasTargetFiles = !configuration.watch.files.isEmpty
         if let first = expiring.min(by: { $0.seconds < $1.seconds }) {
             setup.certificate = first.name
             setup.certificateExpiry = WallTime(milliseconds: first.seconds * 1_000)

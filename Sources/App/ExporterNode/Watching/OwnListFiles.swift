@@ -1,5 +1,6 @@
 import ClusterHealth
 import Diagnostics
+import Findings
 import Foundation
 import NodeReplica
 import ProbeKinds
@@ -13,12 +14,10 @@ final class OwnListFiles: Sendable {
     let isProtected: Bool
     private let patterns: [String]
     private let files: Mutex<CheckedListFiles>
-    /// The directory in which `known` is stored, or nil to keep it only in memory.
+    /// The directory in which `records` are stored, or nil to keep them only in memory.
     private let storagePath: String?
-    private let known: Mutex<KnownContents>
+    private let records: Mutex<FileRecords>
     private let state = Mutex(State())
-
-    typealias Content = (list: TargetList, formerReadings: [ListDigest])
 
     private struct State {
         /// The result of the last successful read, or nil before there is one.
@@ -30,10 +29,26 @@ final class OwnListFiles: Sendable {
         var errors: [Remark] = []
         /// The result of the last read, until `takeNewest` removes it.
         var newest: Result<LoadedTargets, WatchListErrors>?
-        /// The digest of the list that `settle` has last chosen for `reading`. Nil if it has chosen none yet.
-        var settled: ListDigest?
-        var withheld: TargetList?
-        var content: Content?
+        /// The situation in which `settle` has last decided about `reading`. Nil if it has not decided yet.
+        var settled: FileSituation?
+        var difference: ListDifference?
+        var held: HeldList?
+        /// What the node is to be told, until `takeInput` removes it.
+        var input: NodeInput?
+        /// What the node was last told. The same news again would restart its offer.
+        var told: Offer?
+    }
+
+    private enum Offer: Equatable {
+        case list(FileReading)
+        case edit(ListEdit?)
+
+        var input: NodeInput {
+            switch self {
+            case .list(let reading): .ownList(reading.list, formerReadings: reading.formerReadings)
+            case .edit(let edit): .ownEdit(edit)
+            }
+        }
     }
 
     /// Creates the reader. The target files are first read by `poll`.
@@ -41,16 +56,20 @@ final class OwnListFiles: Sendable {
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
     init(patterns: [String], isProtected: Bool, storagePath: String?) {
         self.storagePath = storagePath
-        known = Mutex(storagePath.map(KnownContents.init(storagePath:)) ?? KnownContents())
+        records = Mutex(storagePath.map(FileRecords.init(storagePath:)) ?? FileRecords())
         self.patterns = patterns
         self.isProtected = isProtected && !patterns.isEmpty
         files = Mutex(CheckedListFiles(patterns: patterns, storagePath: storagePath))
     }
 
     var paths: [String] { state.withLock(\.paths) }
-    var isReadOnly: Bool { state.withLock(\.isReadOnly) }
-    /// The files' list while the node does not report it (`KnownContents.withholds`).
-    var withheld: TargetList? { state.withLock(\.withheld) }
+    /// What the files would do to the active list. Nil until they have been read, and compared with a current list.
+    var difference: ListDifference? { state.withLock(\.difference) }
+    /// What the node holds back of that difference. Nil if it holds nothing.
+    var held: HeldList? { state.withLock(\.held) }
+
+    /// Whether the node holds back a part of its files. Nil while it has not found that out.
+    var isHeld: Bool? { state.withLock { isProtected && $0.difference == nil ? nil : $0.held != nil } }
 
     /// Whether the files differ from the active list, or have an error. Nil before the first read.
     ///
@@ -105,33 +124,46 @@ final class OwnListFiles: Sendable {
     /// Stores which files the patterns match. May block on the disk.
     func storeMatches() throws { try files.withLock { try $0.store() } }
 
-    /// Chooses the list that the node reports for the last valid files, and makes a new one available to `takeContent`. First records the
-    /// files' content in `KnownContents`, which tells whether the cluster already knows that content, so that unchanged files do not count
-    /// as edited. May block on the disk.
+    /// Decides what the last valid files do to the active list, and makes any news available to `takeInput`. May block on the disk.
     ///
-    /// - Throws: if the digest of the content cannot be stored. The list is used anyway.
-    func settle(of node: NodeID, in targetSet: TargetSet) throws {
-        guard let reading = state.withLock(\.reading) else { return }
-        let list: TargetList = reading.list(of: node, in: targetSet)
-        try known.withLock { known in
-            let isWithheld: Bool = known.withholds(list.digest, from: reading, of: node, in: targetSet, isProtected: isProtected)
-            let isSettled: Bool = state.withLock { $0.settled == list.digest && ($0.withheld != nil) == isWithheld }
-            guard !isSettled else { return }
-            let before: KnownContents = known
-            let former: [ListDigest] = known.record(reading, as: list.digest, accepted: targetSet.files[node], isWithheld: isWithheld)
-            // Publish the list last, so that its digest is written to disk before the list is offered to the cluster.
+    /// - Throws: if the records cannot be stored. The decision holds anyway.
+    func settle(in snapshot: ReplicaSnapshot) throws {
+        let situation: FileSituation = FileSituation(of: snapshot.status.id, in: snapshot.view, leader: snapshot.status.leader)
+        guard let reading = state.withLock({ $0.settled == situation ? nil : $0.reading }) else { return }
+        let targetSet: TargetSet = snapshot.view.targetSet
+        let list: TargetList = reading.list(of: situation.node, in: targetSet)
+        let difference: ListDifference = ListDifference(of: list, from: targetSet)
+        try records.withLock { records in
+            let stored: FileRecords = records
+            let offer: Offer
+            let held: ListDifference?
+            if isProtected {
+                let decision: FileMemory.Decision = records.decide(about: reading, situation, targetSet)
+                offer = .edit(decision.edit)
+                held = decision.held
+            } else if reading.isTemplate(replacing: targetSet, of: situation.node) {
+                offer = .edit(nil)
+                held = difference
+            } else {
+                offer = .list(records.record(reading, of: situation.node, in: targetSet))
+                held = nil
+            }
+            let wouldRemove: Int = targetSet.countMissing(in: list)
+            // Publish the offer last, so that the records are on the disk before the cluster can accept it.
             defer {
                 state.withLock { state in
-                    state.settled = list.digest
-                    state.withheld = isWithheld ? list : nil
-                    state.content = isWithheld ? nil : (list, former)
+                    state.settled = situation
+                    state.difference = difference
+                    state.held = held.map { HeldList($0, files: state.paths, wouldRemove: wouldRemove, isReadOnly: state.isReadOnly) }
+                    if offer != state.told { state.input = offer.input }
+                    state.told = offer
                 }
             }
-            if let storagePath, known != before { try known.write(storagePath: storagePath) }
+            if let storagePath { try records.write(storagePath: storagePath, replacing: stored) }
         }
     }
 
-    func takeContent() -> Content? { state.withLock { $0.content.take() } }
+    func takeInput() -> NodeInput? { state.withLock { $0.input.take() } }
 
     /// The result of the last reading; nil when it was taken already. Does not wait for the disk.
     func takeNewest() -> Result<LoadedTargets, WatchListErrors>? {

@@ -6,7 +6,6 @@ import Logging
 import NodeReplica
 import ProbeKinds
 import RaftCore
-import StatusDocuments
 import WatchList
 
 /// Reads this node's own target files, and hands the list to the node whenever it has changed.
@@ -37,7 +36,7 @@ struct OwnListService: Service {
                 findings.report(servers.findings(of: findings.member), from: "target list")
                 logger.info("read a list of \(servers.list.targets.count) targets")
             }
-            if let (list, former) = files.takeContent() { await driver.perform(.ownList(list, formerReadings: former)) }
+            if let input = files.takeInput() { await driver.perform(input) }
         }
     }
 
@@ -52,9 +51,9 @@ struct OwnListService: Service {
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp else { return }
         do {
-            try files.settle(of: snapshot.status.id, in: snapshot.view.targetSet)
+            try files.settle(in: snapshot)
         } catch {
-            logger.warning("\(error); after a restart with other modules, unchanged target files may count as edited")
+            logger.warning("\(error); after a restart, the node may not know what was edited in its target files")
         }
     }
 }
@@ -63,22 +62,5 @@ extension NodeDriver {
     /// The errors in this node's target files, including a refusal by the cluster. See `OwnListFiles.errors`.
     func errors(of files: OwnListFiles) -> [Remark]? {
         files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
-    }
-
-    /// Whether the node holds back its target files. Nil until the node has caught up and has read the files.
-    func holdsList(of files: OwnListFiles) -> Bool? {
-        if files.withheld != nil { return true }
-        guard files.isProtected else { return false }
-        return snapshot.caughtUp && node.hasOwnList ? node.heldList != nil : nil
-    }
-
-    private var heldList: TargetList? { node.heldList }
-
-    nonisolated func heldDocument(of files: OwnListFiles) async -> HeldListDocument? {
-        var held: TargetList? = files.withheld
-        if held == nil, files.isProtected { held = await heldList }
-        guard let held else { return nil }
-        return HeldListDocument(
-            files: files.paths, wouldRemove: snapshot.view.targetSet.countMissing(in: held), isReadOnly: files.isReadOnly)
     }
 }

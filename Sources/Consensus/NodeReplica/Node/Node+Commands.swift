@@ -117,6 +117,10 @@ extension Node {
         if case .changeTargetSet(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
             command = .changeTargetSet(.file(list, of: node, name: member.name))
         }
+        if case .changeTargetSet(.edit(var edit)) = command, let list = ownList.content, list.digest == edit.result {
+            edit.list = list
+            command = .changeTargetSet(.edit(edit))
+        }
         if case .changeTargetSet(.apply(let list, _)) = command, list.size > Commands.longListBytes {
             return decide(command, for: asker, within: Commands.longListBudget)
         }

@@ -1,4 +1,4 @@
-public import ClusterHealth
+import ClusterHealth
 import RaftCore
 import WireFormat
 
@@ -17,13 +17,8 @@ extension Node {
 
     // MARK: The node's files
 
-    public var hasOwnList: Bool { ownList.content != nil }
-
     /// Why the cluster refuses this node's list; nil when it does not.
     public var ownListRefusal: String? { ownList.currentRefusal(in: published) }
-
-    /// This node's list while `--watch.protect` holds it back.
-    public var heldList: TargetList? { ownList.held(in: published) }
 
     mutating func tellOwnList(isNeeded: Bool = false) {
         if let step = ownList.offer(in: published, agreed: replica.digests.agreed?.index, isNeeded: isNeeded) { carryOut(step) }

@@ -54,7 +54,7 @@ public struct Node: Sendable {
         moment = replica.moment
         neighbours = Neighbours(hello: settings.hello, firstPeers: settings.firstPeers, maximumGuests: settings.maximumGuests)
         admission = Admission(settings)
-        ownList = OwnList(of: admission.own, isProtected: settings.protectsList)
+        ownList = OwnList(of: admission.own)
         restart = Restart(replica)
         if settings.prefersStoredHost { ownURL = OwnURL(configured: settings.own.webURL, status: published.status, at: now) }
         _ = neighbours.tell(replica.knownFloors)
@@ -132,6 +132,9 @@ public struct Node: Sendable {
         case .targetsObserved(let report): hand(.targetsObserved(report))
         case .ownList(let list, let formerReadings):
             ownList.received(list, formerReadings: formerReadings)
+            tellOwnList()
+        case .ownEdit(let edit):
+            ownList.received(edit)
             tellOwnList()
         case .polled(let poll): polled(poll)
         case .leadershipCheckRequested(let ticket, let budget):

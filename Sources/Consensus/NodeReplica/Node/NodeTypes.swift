@@ -17,8 +17,6 @@ public struct NodeSettings: Equatable, Sendable {
     public var provesNames: Bool
     /// The limit on inbound connections from non-members. Members are not limited.
     public var maximumGuests = 256
-    /// Whether the node holds back its own target list while that list is stale (`--watch.protect`).
-    public var protectsList: Bool = false
     /// Whether the node's web URL prefers the host of its stored cluster address to the machine's host name (see `OwnURL`).
     public var prefersStoredHost: Bool = false
 
@@ -78,9 +76,11 @@ public enum NodeInput: Sendable {
     case sample(HealthSample)
     /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
-    /// The target list in this node's own files. It is passed in again whenever the files have changed, or are interpreted differently (see
-    /// `TargetSet.supersedes`).
+    /// The target list in this node's own files, without `--watch.protect`. It is passed in again whenever the files have changed, or are
+    /// interpreted differently (see `TargetSet.supersedes`).
     case ownList(TargetList, formerReadings: [ListDigest] = [])
+    /// With `--watch.protect`, the latest edit that `FileMemory` has worked out, with its list. Nil withdraws the former one.
+    case ownEdit(ListEdit?)
     /// This node has polled a source of targets. Handed in after every poll, also when nothing has changed.
     case polled(SourcePoll)
     /// A reader requests a leadership check. `NodeEffect.respondToLeadershipCheck` responds with the same ticket, within the given time.

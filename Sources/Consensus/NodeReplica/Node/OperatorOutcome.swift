@@ -198,7 +198,7 @@ public struct OperatorWords: Equatable, Sendable {
             .changeMembership(.relocate(let node, _, _)), .changeMembership(.maintain(let node, _)):
             name(of: node)
         case .changeTargetSet(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
-        case .changeTargetSet(.apply), .changeTargetSet(.file), .changeTargetSet(.offer): "the target list"
+        case .changeTargetSet(.apply), .changeTargetSet(.file), .changeTargetSet(.offer), .changeTargetSet(.edit): "the target list"
         case .changeTargetSet(.poll(let report)): report.source
         case .changeTargetSet(.dropSource(let name)): name
         case .changeTargetSet(.plan), .changeTargetSet(.cancel), .changeTargetSet(.windows), .changeTargetSet(.end):

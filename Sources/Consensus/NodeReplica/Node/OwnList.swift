@@ -2,21 +2,19 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// The target list in this node's own files, and the state of offering it to the leader.
+/// The target list that this node wants active because of its own files, and the state of offering it to the leader.
 ///
-/// The cluster remembers which list each node last reported, and a node's files take effect when they differ from that list. So an
-/// unchanged old copy on another machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only
-/// when the leader asks for it.
+/// With `--watch.protect`, that list comes with a `ListEdit`. Without it, the list is that of the files. The cluster remembers which list
+/// each node last reported, and the files take effect when they differ from that list. So an unchanged old copy on another machine cannot
+/// undo a newer list. A follower offers the list's digest, and uploads the list only when the leader asks for it.
 struct OwnList: Equatable, Sendable {
     private let owner: Membership.Member
-    /// The list that the files contain, or nil if the node has no target files.
+    /// The list to offer, or nil if there is none.
     private(set) var content: TargetList?
     private var formerReadings: [ListDigest] = []
-    /// The value of `--watch.protect`. If it is set, this node does not send its list while the list is stale (`TargetSet.isStale`). The
-    /// check is made here and not on the leader, so that it works under a leader of any version, and the cluster never records the stale
-    /// list.
-    private let isProtected: Bool
-    /// Whether the node has logged why it does not send the current list (see `held` and `TargetSet.supersedes`).
+    /// The edit that `content` is the result of. Nil without `--watch.protect`.
+    private var edit: ListEdit?
+    /// Whether the node has logged why it does not send the current list (see `TargetSet.supersedes`).
     private var isHoldLogged: Bool = false
     /// Whether a command about this list is in flight.
     private var isBeingSent: Bool = false
@@ -56,17 +54,15 @@ struct OwnList: Equatable, Sendable {
     /// A list of up to this size is uploaded at once, without `leadersFilesDelay`.
     private static let shortListBytes: Int = 16 << 10
 
-    init(of owner: Membership.Member, isProtected: Bool) {
-        self.owner = owner
-        self.isProtected = isProtected
-    }
+    init(of owner: Membership.Member) { self.owner = owner }
 
     // MARK: Events
 
     /// Takes the new content of the files, and resets the state of the offer.
-    mutating func received(_ list: TargetList, formerReadings: [ListDigest]) {
+    mutating func received(_ list: TargetList?, formerReadings: [ListDigest]) {
         content = list
         self.formerReadings = formerReadings
+        edit = nil
         isHoldLogged = false
         confirmed = nil
         awaitsLeadersFiles = false
@@ -74,8 +70,13 @@ struct OwnList: Equatable, Sendable {
         pause = OwnList.shortestPause
     }
 
-    /// Decides whether to tell the leader about the list. Nothing is sent if the cluster knows its content already, or if the list is held
-    /// or superseded.
+    mutating func received(_ edit: ListEdit?) {
+        received(edit?.list, formerReadings: [])
+        self.edit = edit
+    }
+
+    /// Decides whether to tell the leader about the list. Nothing is sent if the cluster knows its content already, or if the list is
+    /// superseded.
     ///
     /// - Parameters:
     ///   - agreed: an index that a majority of the voters has applied. If this node has applied less, its active list may be outdated, as
@@ -83,9 +84,14 @@ struct OwnList: Equatable, Sendable {
     ///   - isNeeded: whether the leader has asked for the whole list.
     mutating func offer(in state: ReplicaSnapshot, agreed: LogIndex?, isNeeded: Bool) -> Step? {
         guard let content, !isBeingSent, let leader = state.leaderForLists(of: owner.id), !isKnown(in: state) else { return nil }
-        let dependsOnActiveList: Bool = isProtected || !formerReadings.isEmpty
+        let dependsOnActiveList: Bool = edit != nil || !formerReadings.isEmpty
         if dependsOnActiveList, let agreed, agreed > state.appliedIndex { return nil }
-        if let reason = reasonToHold(in: state) { return exchange(&isHoldLogged, with: true) ? nil : .warn(reason) }
+        if isSuperseded(in: state) {
+            let reason: String = "this node's target files now select other modules, but are unchanged, so the newer list stays active"
+            return exchange(&isHoldLogged, with: true) ? nil : .warn(reason)
+        }
+        let takesEdits: Bool = leader == owner.id || state.view.takesListEdits(leader)
+        if !takesEdits, edit?.isWholeList(in: state.view.targetSet) == false { return nil }
         isHoldLogged = false
         isBeingSent = true
         sent = content.digest
@@ -93,6 +99,10 @@ struct OwnList: Equatable, Sendable {
         // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
         // then see that the list needs a newer version, and refuses the command without sending it.
         let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id
+        if takesEdits, var edit {
+            if offers { edit.list = nil }
+            return .send(.edit(edit))
+        }
         return .send(offers ? .offer(content.digest, of: owner.id) : .file(content, of: owner.id, name: owner.name))
     }
 
@@ -114,7 +124,7 @@ struct OwnList: Equatable, Sendable {
     /// Returns a warning, once, if the leader has recorded the list without activating it. A node's files replace the active list only when
     /// they change, and a node's first report does not count as a change.
     mutating func takeWarning(in state: ReplicaSnapshot) -> String? {
-        guard isNews, let content, isKnown(in: state) else { return nil }
+        guard isNews, edit == nil, let content, isKnown(in: state) else { return nil }
         isNews = false
         guard state.view.targetSet.list?.digest.differs(from: content.digest) ?? true else { return nil }
         return "this node's target list does not take effect, because another one is active; "
@@ -127,13 +137,7 @@ struct OwnList: Equatable, Sendable {
     func currentRefusal(in state: ReplicaSnapshot) -> String? {
         // Ignore a refusal that no longer applies. For example, it may have arrived after the files were reverted to a list that the
         // cluster already knows.
-        isKnown(in: state) || reasonToHold(in: state) != nil ? nil : refusal
-    }
-
-    /// The list while `--watch.protect` holds it back.
-    func held(in state: ReplicaSnapshot) -> TargetList? {
-        guard isProtected, state.caughtUp, let content, !isSuperseded(in: state) else { return nil }
-        return state.view.targetSet.isStale(content.digest, of: owner.id) ? content : nil
+        isKnown(in: state) || isSuperseded(in: state) ? nil : refusal
     }
 
     /// Whether the list was waiting for members with old versions, and the last of them has now been upgraded or removed.
@@ -145,19 +149,11 @@ struct OwnList: Equatable, Sendable {
     /// Whether telling the leader of the list would change nothing.
     private func isKnown(in state: ReplicaSnapshot) -> Bool {
         guard let digest = content?.digest else { return true }
+        if let edit { return !edit.fits(state.view.targetSet) }
         guard let known = state.view.targetSet.files[owner.id], known.checksum == digest.checksum else { return false }
         // If this node's view was loaded from an old store, `known` has no SHA-256, although the leader's view may have one. In that case,
         // the list counts as known once the leader has confirmed its digest.
         return known == digest || (known.sha256 == nil && confirmed == digest)
-    }
-
-    private func reasonToHold(in state: ReplicaSnapshot) -> String? {
-        if isSuperseded(in: state) {
-            return "this node's target files now select other modules, but are unchanged, so the newer list stays active"
-        }
-        guard held(in: state) != nil else { return nil }
-        return "this node's target list is held, because it is no edit of the active list; 'quorum-exporter watch export --output FILE' "
-            + "replaces the file, and 'quorum-exporter watch apply FILE' replaces the active list"
     }
 
     private func isSuperseded(in state: ReplicaSnapshot) -> Bool {

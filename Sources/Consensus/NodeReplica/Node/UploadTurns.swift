@@ -30,7 +30,7 @@ struct UploadTurns: Sendable {
     ) {
         if outcome.code == .listNeeded { return give(to: member, for: OwnList.budget, status, at: now) }
         switch command {
-        case .changeTargetSet(.offer), .changeTargetSet(.file): if uploader(at: now) == member { given = nil }
+        case .changeTargetSet(.offer), .changeTargetSet(.file), .changeTargetSet(.edit): if uploader(at: now) == member { given = nil }
         case .changeTargetSet, .changeMembership, .transferLeadership: break
         }
     }

@@ -739,6 +739,7 @@ struct WireRosterCommand: ProtobufMessage {
     var addNotice: WireRosterCommand.AddNotice { get { if case .addNotice(let value)? = body { value } else { WireRosterCommand.AddNotice() } } set { body = .addNotice(newValue) } }
     var endNotice: WireRosterCommand.EndNotice { get { if case .endNotice(let value)? = body { value } else { WireRosterCommand.EndNotice() } } set { body = .endNotice(newValue) } }
     var offer: WireRosterChange.FileMark { get { if case .offer(let value)? = body { value } else { WireRosterChange.FileMark() } } set { body = .offer(newValue) } }
+    var edit: WireRosterCommand.Edit { get { if case .edit(let value)? = body { value } else { WireRosterCommand.Edit() } } set { body = .edit(newValue) } }
     var unknownFields: [UInt8] = []
     var body: OneOfBody?
     indirect enum OneOfBody {
@@ -754,6 +755,7 @@ struct WireRosterCommand: ProtobufMessage {
         case addNotice(WireRosterCommand.AddNotice)
         case endNotice(WireRosterCommand.EndNotice)
         case offer(WireRosterChange.FileMark)
+        case edit(WireRosterCommand.Edit)
     }
 
     struct AddNotice: ProtobufMessage {
@@ -846,6 +848,41 @@ struct WireRosterCommand: ProtobufMessage {
         }
     }
 
+    struct Edit: ProtobufMessage {
+        private var _file: WireRosterChange.FileMark?
+        var file: WireRosterChange.FileMark { get { _file ?? WireRosterChange.FileMark() } set { _file = newValue } }
+        var hasFile: Bool { _file != nil }
+        var name: String = ""
+        var basis: UInt64 = 0
+        var list: WireTargetList { get { if case .list(let value)? = result { value } else { WireTargetList() } } set { result = .list(newValue) } }
+        var digest: WireRosterChange.FileMark { get { if case .digest(let value)? = result { value } else { WireRosterChange.FileMark() } } set { result = .digest(newValue) } }
+        var unknownFields: [UInt8] = []
+        var result: OneOfResult?
+        indirect enum OneOfResult {
+            case list(WireTargetList)
+            case digest(WireRosterChange.FileMark)
+        }
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: file = try reader.message(_file.take())
+                case 18: name = try reader.string()
+                case 25: basis = try reader.fixed64()
+                case 34: let earlier = list; result = nil; list = try reader.message(consume earlier)
+                case 42: let earlier = digest; result = nil; digest = try reader.message(consume earlier)
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if let value = _file { writer.tag(10); writer.message(value) }
+            if !name.isEmpty { writer.tag(18); writer.string(name) }
+            if basis != 0 { writer.tag(25); writer.fixed64(basis) }
+            if case .list(let value)? = result { writer.tag(34); writer.message(value) }
+            if case .digest(let value)? = result { writer.tag(42); writer.message(value) }
+        }
+    }
+
     struct Apply: ProtobufMessage {
         var node: String = ""
         private var _list: WireTargetList?
@@ -903,6 +940,7 @@ struct WireRosterCommand: ProtobufMessage {
             case 90: let earlier = addNotice; body = nil; addNotice = try reader.message(consume earlier)
             case 98: let earlier = endNotice; body = nil; endNotice = try reader.message(consume earlier)
             case 162: let earlier = offer; body = nil; offer = try reader.message(consume earlier)
+            case 170: let earlier = edit; body = nil; edit = try reader.message(consume earlier)
             default: return false
         }
         return true
@@ -921,6 +959,7 @@ struct WireRosterCommand: ProtobufMessage {
         if case .addNotice(let value)? = body { writer.tag(90); writer.message(value) }
         if case .endNotice(let value)? = body { writer.tag(98); writer.message(value) }
         if case .offer(let value)? = body { writer.tag(162); writer.message(value) }
+        if case .edit(let value)? = body { writer.tag(170); writer.message(value) }
     }
 }
 
@@ -3078,6 +3117,9 @@ struct WireHealthSample: ProtobufMessage {
     var hasCertificateExpiryMilliseconds: Bool { _certificateExpiryMilliseconds != nil }
     var findings: [WireHealthSample.Finding] = []
     var findingsPending: Bool = false
+    private var _targetFiles: Bool?
+    var targetFiles: Bool { get { _targetFiles ?? false } set { _targetFiles = newValue } }
+    var hasTargetFiles: Bool { _targetFiles != nil }
     var unknownFields: [UInt8] = []
 
     struct Finding: ProtobufMessage {
@@ -3223,6 +3265,7 @@ struct WireHealthSample: ProtobufMessage {
             case 128: certificateExpiryMilliseconds = try reader.sint64()
             case 322: findings.append(try reader.message())
             case 328: findingsPending = try reader.bool()
+            case 400: targetFiles = try reader.bool()
             default: return false
         }
         return true
@@ -3246,6 +3289,7 @@ struct WireHealthSample: ProtobufMessage {
         if let value = _certificateExpiryMilliseconds { writer.tag(128); writer.sint64(value) }
         for value in findings { writer.tag(322); writer.message(value) }
         if findingsPending != false { writer.tag(328); writer.bool(findingsPending) }
+        if let value = _targetFiles { writer.tag(400); writer.bool(value) }
     }
 }
 

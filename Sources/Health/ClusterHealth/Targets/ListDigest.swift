@@ -1,7 +1,7 @@
 import RaftCore
 
 /// Identifies the content of a target list.
-public struct ListDigest: Hashable, Sendable {
+public struct ListDigest: Codable, Hashable, Sendable {
     /// A weak checksum of the list: two small edits can cancel each other out. This is the value that users see. `TargetSet.chain` includes
     /// this checksum, and does not include `sha256`.
     public var checksum: UInt64

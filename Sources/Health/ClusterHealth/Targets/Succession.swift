@@ -139,7 +139,7 @@ extension ClusterHealthView {
 }
 
 /// Sorts targets into groups of twins, which are targets that are probed in the same way (see `Succession`).
-private struct ProbeIndex {
+struct ProbeIndex {
     /// One target from each group, sorted.
     private var keys: [Key] = []
     private(set) var groupSizes: [Int] = []

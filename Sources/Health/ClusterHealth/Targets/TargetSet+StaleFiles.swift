@@ -4,23 +4,14 @@ extension TargetSet {
     /// The targets of the active list, without the imported ones.
     public var listedTargets: [Target] { zip(rows, targets).filter { !$0.0.isImported }.map(\.1) }
 
-    /// Whether a node's target files may be an outdated copy. With `--watch.protect`, the node does not send such files to the leader.
-    ///
-    /// Only `content` that differs from the active list can be stale. It is stale in two cases:
-    /// - The target set has no record of the node's files.
-    /// - The files have changed, and their previous content did not match the active list either.
-    public func isStale(_ content: ListDigest, of node: NodeID) -> Bool {
-        guard let active = list?.digest, active.differs(from: content) else { return false }
-        return files[node].map { accepted in accepted.differs(from: content) && accepted.differs(from: active) } ?? true
-    }
-
-    /// Whether a node's target files look stale (`isStale`) only because the node now derives a different list from the same files. If so,
-    /// the active list stays. The files are not applied, and `--watch.protect` does not report them as held back.
+    /// Whether a node's target files differ from its last report only because the node now derives another list from them, and a newer
+    /// list is active. That list then stays, also without `--watch.protect`.
     ///
     /// - Parameter formerReadings: the digests that the same files had earlier, with other modules or under another program version.
     public func supersedes(_ content: ListDigest, formerReadings: [ListDigest], of node: NodeID) -> Bool {
-        guard let accepted = files[node], isStale(content, of: node) else { return false }
-        return formerReadings.contains { !$0.differs(from: accepted) }
+        guard let active = list?.digest, let accepted = files[node] else { return false }
+        let isStale: Bool = active.differs(from: content) && accepted.differs(from: content) && accepted.differs(from: active)
+        return isStale && formerReadings.contains { !$0.differs(from: accepted) }
     }
 
     /// How many targets of the active list are missing from `other`. A target whose name `other` only masks is not missing.

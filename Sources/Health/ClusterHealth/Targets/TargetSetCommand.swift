@@ -8,6 +8,9 @@ public enum TargetSetCommand: Equatable, Sendable {
     /// Like `file`, but with only the list's digest. If the list would become active, the leader refuses with
     /// `TargetSetRefusal.listNeeded`.
     case offer(ListDigest, of: NodeID)
+    /// Reports the content of a node's own target files, with the list that shall be active because of them. A node with `--watch.protect`
+    /// sends this instead of `file` and `offer`, unless the leader is below `FeatureLevel.listEdits`.
+    case edit(ListEdit)
     /// An operator makes a list the active list. `at` is the name of the node that received the command.
     case apply(TargetList, at: String)
     /// An operator puts the named targets in maintenance. A nil maintenance ends their maintenance.
@@ -31,6 +34,7 @@ public enum TargetSetCommand: Equatable, Sendable {
     public var list: TargetList? {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list
+        case .edit(let edit): edit.list
         case .poll(let report): report.listed
         case .offer, .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
         }
@@ -61,7 +65,7 @@ public enum TargetSetRefusal: Error, Equatable, Sendable {
     /// The plan to cancel has already begun, or was already cancelled.
     case noSuchPlan
     case noPlanWaiting
-    /// The list in a `TargetSetCommand.offer` would become active, so the leader needs the whole list and not only its digest.
+    /// The list of an `offer` or an `edit` would become active, so the leader needs the whole list and not only its digest.
     case listNeeded
     case notice(Notices.Refusal)
 }
@@ -87,6 +91,7 @@ extension TargetSet {
             var change: TargetSetChange = TargetSetChange()
             change.file = TargetSetChange.File(node: node, digest: digest)
             return change
+        case .edit(let edit): return try change(for: edit, members, wallTime)
         case .poll(let report): return try change(for: report, members: members, at: time, wallTime: wallTime)
         case .dropSource(let name): return try change(dropping: name)
         case .maintain(let names, let maintenance):
@@ -123,13 +128,25 @@ extension TargetSet {
         }
     }
 
+    /// Returns nil for an edit that no longer fits. Its node sees the new state, and works out another one.
+    private func change(for edit: ListEdit, _ members: Membership?, _ wallTime: WallTime) throws(TargetSetRefusal) -> TargetSetChange? {
+        guard edit.fits(self) else { return nil }
+        var change: TargetSetChange = TargetSetChange()
+        if !isActive(edit.result) {
+            guard let wanted = edit.list else { throw .listNeeded }
+            change = try self.change(to: wanted, source: edit.name, isByHand: false, members, wallTime)
+        }
+        if files[edit.file.node] != edit.file.digest { change.file = edit.file }
+        return change == TargetSetChange() ? nil : change
+    }
+
     private func takesEffect(_ digest: ListDigest, of node: NodeID) -> Bool {
         !isActive(digest) && (list == nil || isEdit(digest, of: node))
     }
 
     private func isActive(_ wanted: ListDigest) -> Bool {
         guard let active = list?.digest, !active.differs(from: wanted) else { return false }
-        return active.sha256 != nil || ListDigest(of: positionsByName.filter { !rows[$0].isImported }.map { targets[$0] }) == wanted
+        return active.sha256 != nil || ListDigest(of: listedTargetsByName) == wanted
     }
 
     /// Whether the node has earlier reported files with a digest other than `digest`. The caller has checked that `digest` is not that of

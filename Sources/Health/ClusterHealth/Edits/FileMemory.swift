@@ -1,0 +1,185 @@
+import RaftCore
+
+/// Decides what a node's target files do to the active list, with `--watch.protect`. The unit is a whole target, by name.
+///
+/// 1. If the files' former content was the active list, an edit replaces that list. The exception is an edit that was made while the node
+///    was stopped or cut off, if the active list has changed meanwhile.
+/// 2. Otherwise the targets that the edit adds are added at once. What it removes, changes or renames is held.
+/// 3. When the members' files come to agree (`FileAgreement`), each member applies what it holds, and adds its files' missing targets.
+///
+/// So a target leaves only if an edit has removed it. The first content of a node's files is no edit, and neither is a template that takes
+/// a file's place, nor another reading of unchanged files. Imported targets play no part.
+///
+///     let decision = memory.decide(about: reading, situation, view.targetSet)
+///     // Store `memory`, and then send `decision.edit`. Call `decide` again whenever the reading or the situation changes.
+public struct FileMemory: Codable, Equatable, Sendable {
+    /// The content that the next edit is compared with. Nil if it is unknown.
+    private var former: FileContent?
+    /// The cluster's record of this node's files (`TargetSet.files`), as of the last decision.
+    private var reported: ListDigest?
+    /// The edits that the leader may still carry out, oldest first. The next change of `reported` shows which one it was.
+    private var proposals: [Proposal] = []
+    /// The `TargetSet.listVersion` that the node knew when its files were last edited, or were last seen without an edit.
+    private var knownListVersion: UInt64?
+    private var agreement: FileAgreement = FileAgreement()
+    /// The list of the last reading. It is not stored, so it is nil after a start.
+    private var lastReading: ListDigest?
+
+    public struct Decision: Equatable, Sendable {
+        /// What to send to the leader, if anything.
+        public let edit: ListEdit?
+        /// What is still held once `edit` has taken effect. Nil if nothing is.
+        public let held: ListDifference?
+    }
+
+    private struct Proposal: Codable, Equatable {
+        let file: ListDigest
+        /// The value of `former` once the edit has taken effect.
+        var content: FileContent
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case former, reported, proposals, knownListVersion, agreement
+    }
+
+    /// The list that shall be active, and what the node remembers and holds once it is.
+    private struct Plan {
+        let list: TargetList
+        let content: FileContent
+        var held: [TargetPair] = []
+    }
+
+    private static let maximumProposals: Int = 3
+
+    public init() {}
+
+    /// - Parameters:
+    ///   - situation: made from the view that has `targetSet`.
+    ///   - followsTemplate: whether version 2.0 held the files back as a template, or as an edit of one. It left no memory of that here.
+    /// - Complexity: O(n log n) in the targets of both lists.
+    public mutating func decide(
+        about reading: FileReading, _ situation: FileSituation, _ targetSet: TargetSet, followsTemplate: Bool = false
+    ) -> Decision {
+        follow(report: situation.files[situation.node])
+        agreement.follow(situation, isListByHand: targetSet.list?.isByHand == true)
+        let isEditedWhileRunning: Bool = lastReading != nil && lastReading != reading.list.digest
+        if isEditedWhileRunning || former == nil { knownListVersion = situation.listVersion }
+        lastReading = reading.list.digest
+
+        let active: TargetList = TargetList(targetSet.listedTargets)
+        let present: FileContent = FileContent(reading.list, templates: reading.templates)
+        let guessed: FileContent = former ?? guessFormer(of: present, reading, active: followsTemplate ? nil : active)
+        let base: FileContent = base(of: present, reading, after: guessed, active: active)
+        former = base
+        if base.list == present.list { knownListVersion = situation.listVersion }
+
+        // A node can be stopped before it sees its own edit take effect, and that is no change by somebody else.
+        let isOwnList: Bool = targetSet.list?.source == situation.name && targetSet.list?.isByHand == false
+        let knowsActiveList: Bool = knownListVersion == situation.listVersion || isOwnList || reading.isUnedited(since: base.list)
+        let replacesList: Bool = targetSet.list == nil || base.list == active.digest && knowsActiveList
+        let plan: Plan = replacesList ? Plan(list: reading.list, content: present) : merge(reading, present, base, into: active)
+
+        let edit: ListEdit = ListEdit(
+            file: TargetSetChange.File(node: situation.node, digest: present.list), name: situation.name,
+            basis: targetSet.basis(for: situation.node), result: plan.list.digest, list: plan.list)
+        let changesList: Bool = targetSet.list == nil || plan.list.digest != active.digest
+        let needsReport: Bool = !isReported(present.list) && (base.list != present.list || present.list == active.digest)
+        guard changesList || needsReport else {
+            agreement.isDue = false
+            former = plan.content
+            return Decision(edit: nil, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
+        }
+        guard plan.list.isWithinLimits, situation.allowsMerging || edit.isWholeList(in: targetSet) else {
+            return Decision(edit: nil, held: ListDifference(TargetPair.differing(active: active.targets, written: reading.list.targets)))
+        }
+        proposals.removeAll { $0.file == present.list }
+        proposals = proposals.suffix(Self.maximumProposals - 1) + [Proposal(file: present.list, content: plan.content)]
+        return Decision(edit: edit, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
+    }
+
+    /// Learns which proposal has taken effect. If the record has changed in another way, as after a restore, the memory is about another
+    /// history, and is dropped.
+    private mutating func follow(report: ListDigest?) {
+        guard report?.checksum != reported?.checksum || report.map(isReported) == false else { return }
+        reported = report
+        former = proposals.last { isReported($0.file) }?.content
+        proposals = []
+        if former == nil { agreement = FileAgreement() }
+    }
+
+    private func isReported(_ list: ListDigest) -> Bool { reported?.differs(from: list) == false }
+
+    /// The former content of a node without a memory. The cluster has only its digest, so its targets are known only if it is `active`.
+    private func guessFormer(of present: FileContent, _ reading: FileReading, active: TargetList?) -> FileContent {
+        if isReported(present.list) { return present }
+        if let active, isReported(active.digest) { return FileContent(active, templates: []) }
+        var first: FileContent = present
+        first.isFirst = reported.map(reading.isUnedited) != true
+        return first
+    }
+
+    /// The content to compare `present` with. It is `former`, brought up to date with each change of the files that is no edit.
+    private mutating func base(of present: FileContent, _ reading: FileReading, after former: FileContent, active: TargetList)
+        -> FileContent
+    {
+        if present.list == active.digest { return present }
+        var base: FileContent = present
+        if present.list == former.list {
+            base.held = former.held
+            base.isFirst = former.isFirst
+        } else if !present.templates.allSatisfy(former.templates.contains) {
+            // Whatever else has changed together with the template can only add targets.
+            let old: [Target] = reading.list.targets.filter {
+                former.targets[NameKey.of($0.name)] != nil || reading.examples.position(of: $0.name) != nil
+            }
+            base = FileContent(TargetList(old), templates: present.templates)
+            base.isFirst = true
+            for position in proposals.indices { proposals[position].content = base }
+        } else if former.list != active.digest, reading.isUnedited(since: former.list) {
+            base.held = former.held
+            base.isFirst = former.isFirst
+        } else if !isReported(present.list) {
+            return former
+        }
+        return base
+    }
+
+    /// Applies the second and the third rule.
+    private func merge(_ reading: FileReading, _ present: FileContent, _ base: FileContent, into active: TargetList) -> Plan {
+        let pairs: [TargetPair] = TargetPair.differing(active: active.targets, written: reading.list.targets)
+        var content: FileContent = present
+        if agreement.isDue, base.list == present.list, isReported(present.list) {
+            let due: [TargetPair] = pairs.filter { base.holds($0) || $0.active == nil && reading.examples.position(of: $0.name) == nil }
+            return Plan(list: active.applying(due), content: content)
+        }
+        let edited: [TargetPair] = pairs.filter { base.holds($0) || base.isEdited($0) }
+        let renamed: [String] = newNames(ofRenamed: edited)
+        func isNew(_ pair: TargetPair) -> Bool {
+            pair.active == nil && base.targets[pair.key] == nil && renamed.position(of: pair.name) == nil
+        }
+        content.hold(edited.filter { !isNew($0) })
+        content.isFirst = base.isFirst
+        let held: [TargetPair] = (base.isFirst ? pairs : edited).filter { !isNew($0) }
+        return Plan(list: active.applying(edited.filter(isNew)), content: content, held: held)
+    }
+
+    /// The added names that take the place of a removed target, sorted. They wait for the removal, or the target would page twice.
+    private func newNames(ofRenamed pairs: [TargetPair]) -> [String] {
+        let removed: ProbeIndex = ProbeIndex(pairs.filter { $0.written == nil }.compactMap { $0.active?.withoutChecks })
+        var left: [Int] = removed.groupSizes
+        return pairs.filter { pair in
+            guard pair.active == nil, let target = pair.written, let group = removed.group(of: target.withoutChecks), left[group] > 0
+            else { return false }
+            left[group] -= 1
+            return true
+        }.map(\.name)
+    }
+}
+
+extension TargetList {
+    /// This list with the written side of each pair. The pairs are sorted by name.
+    fileprivate func applying(_ pairs: [TargetPair]) -> TargetList {
+        guard !pairs.isEmpty else { return self }
+        return TargetList(targets.filter { pairs.position(of: $0.name, by: \.name) == nil } + pairs.compactMap(\.written))
+    }
+}

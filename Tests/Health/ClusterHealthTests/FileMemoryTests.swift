@@ -1,0 +1,218 @@
+import RaftCore
+import Testing
+
+@testable import ClusterHealth
+
+/// What an edit of a node's target files does to the active list. `Deployment` explains how the lists are written.
+@Suite struct FileMemoryTests {
+    private static func template(beside others: String = "", example: String = "") -> FileReading {
+        FileReading(Deployment.list(others + example), templates: [1], examples: example.map { String($0) })
+    }
+
+    @Test(arguments: [1, 3]) func `each edit of the only file replaces the list, also while its node is stopped`(members: Int) throws {
+        var site = try Deployment(members: members, withFiles: 1)
+        for text in ["abcd", "Ab", "1b", "", "xyz"] {
+            try site.write(text, to: 0)
+            #expect(site.active == text && site.held[0] == "")
+        }
+        for text in ["x", "Xa"] {
+            try site.stop(0)
+            try site.write(text, to: 0)
+            site.machines[0].isRunning = true
+            // The node stops again before it has seen the result.
+            try site.send(try #require(site.decide(0) as ListEdit?))
+            #expect(Deployment.list(site.active) == Deployment.list(text))
+        }
+    }
+
+    @Test func `the others add their new target after the first reader has died`() throws {
+        var site = try Deployment()
+        try site.write("abcd", to: 0)
+        try site.stop(0)
+        try site.write("abcde", to: 1)
+        #expect(site.active == "abcde")
+        try site.write("abcde", to: 2)
+        try site.start(0)
+        #expect(site.active == "abcde" && site.held == ["", "", ""])
+    }
+
+    @Test(arguments: ["abcde", "abce"]) func `a target that only an operator has added stays`(files: String) throws {
+        var site = try Deployment()
+        try site.apply("abcd")
+        try site.write(files, to: 0, 1, 2)
+        #expect(site.active == "abcde" && site.held == ["", "", ""])
+    }
+
+    @Test func `old copies add, and remove nothing that they never had`() throws {
+        var site = try Deployment()
+        try site.write("abcde", to: 0)
+        try site.stop(0)
+        try site.write("abcf", to: 1, 2)
+        #expect(site.active == "abcdef")
+    }
+
+    @Test func `removals, changes and renames wait until the files agree`() throws {
+        var site = try Deployment()
+        try site.apply("abcd")
+        try site.write("1Be", to: 0, 1)
+        #expect(site.active == "abcde" && site.held == ["-a -c ~b +1", "-a -c ~b +1", ""])
+        try site.write("1Be", to: 2)
+        #expect(site.active == "1Bde" && site.held == ["", "", ""])
+    }
+
+    @Test func `a member that stops makes no agreement, and one node alone makes none`() throws {
+        var site = try Deployment()
+        try site.apply("abcd")
+        try site.write("a", to: 0, 1)
+        try site.stop(2)
+        try site.settle()
+        try site.stop(1)
+        try site.write("ae", to: 0)
+        #expect(site.active == "abcde" && site.held[0] == "-b -c")
+    }
+
+    @Test func `what one member holds applies although the others have skipped that version`() throws {
+        var site = try Deployment()
+        try site.apply("abcx")
+        try site.write("abcd", to: 0)
+        try site.write("abce", to: 0, 1, 2)
+        #expect(site.active == "abcex")
+    }
+
+    @Test func `a later decision about a target voids the held edit`() throws {
+        var site = try Deployment()
+        try site.apply("abcd")
+        try site.write("a", to: 0, 1)
+        try site.apply("aBcd")
+        #expect(site.held == ["-c", "-c", ""])
+        try site.write("abc", to: 0)
+        #expect(site.active == "aBcd" && site.held[0] == "~b")
+    }
+
+    @Test(arguments: [true, false]) func `an edit found at the start is held if the list has changed meanwhile`(hasChanged: Bool) throws {
+        var site = try Deployment()
+        try site.stop(2)
+        try site.write("a", to: 2)
+        if hasChanged {
+            try site.write("a", to: 0, 1)
+            try site.write("abc", to: 0, 1)
+        }
+        try site.start(2)
+        #expect(site.active == (hasChanged ? "abc" : "a") && site.held[2] == (hasChanged ? "-b -c" : ""))
+        try site.stop(2)
+        try site.start(2)
+        #expect(site.held[2] == (hasChanged ? "-b -c" : ""))
+    }
+
+    @Test func `a returning node does not undo what an operator has applied after the agreement`() throws {
+        var site = try Deployment()
+        try site.write("abcd", to: 2)
+        try site.stop(2)
+        try site.write("abcd", to: 0, 1)
+        try site.apply("a")
+        try site.start(2)
+        #expect(site.active == "a")
+    }
+
+    @Test(arguments: ["", "b"]) func `a template removes nothing, and its new line is added`(otherFile: String) throws {
+        var site = try Deployment("a" + otherFile)
+        try site.write(Self.template(beside: otherFile), to: [0, 1, 2])
+        #expect(site.active == "a" + otherFile && site.held == ["-a", "-a", "-a"])
+        try site.write(otherFile + "n", to: 0, 1, 2)
+        #expect(site.active == "a" + otherFile + "n")
+    }
+
+    @Test func `a template that stays beside another file is no obstacle`() throws {
+        var site = try Deployment(withFiles: 1)
+        for text in ["abc", "aBd", ""] {
+            try site.write(Self.template(beside: text), to: [0])
+            #expect(site.active == text)
+        }
+    }
+
+    @Test func `an example adds nothing to a list, and a line that comes with it is added`() throws {
+        var site = try Deployment()
+        try site.write(Self.template(beside: "an", example: "x"), to: [0, 1, 2])
+        #expect(site.active == "abcn")
+    }
+
+    @Test func `a template protects the list although an earlier edit is still on its way`() throws {
+        var site = try Deployment(withFiles: 1)
+        site.machines[0].file = FileReading(Deployment.list("abcd"))
+        let late = try #require(site.decide(0) as ListEdit?)
+        site.machines[0].file = Self.template()
+        _ = site.decide(0)
+        try site.send(late)
+        try site.write("n", to: 0)
+        #expect(site.active == "abcdn")
+    }
+
+    @Test func `the first content of a new machine changes nothing, and its edits add`() throws {
+        var site = try Deployment(withFiles: 2)
+        try site.write("ax", to: 2)
+        #expect(site.active == "abc" && site.held[2] == "-b -c +x")
+        try site.write("axy", to: 2)
+        #expect(site.active == "abcy" && site.held[2] == "-b -c +x")
+    }
+
+    @Test func `after a restore the files are a first content`() throws {
+        var site = try Deployment(members: 1)
+        try site.stop(0)
+        site.cluster.view.distrustFiles(of: site.cluster.voters[0])
+        try site.write("x", to: 0)
+        try site.start(0)
+        #expect(site.active == "abc")
+    }
+
+    @Test(arguments: [true, false]) func `other modules replace only the list of the same files`(hasNewer: Bool) throws {
+        var site = try Deployment()
+        if hasNewer { try site.apply("ab") }
+        try site.write(FileReading(Deployment.list("ABC"), formerReadings: [Deployment.list("abc").digest]), to: [0, 1, 2])
+        #expect(site.active == (hasNewer ? "ab" : "ABC") && site.held == ["", "", ""])
+        guard hasNewer else { return }
+        try site.write("ABCd", to: 0)
+        #expect(site.active == "abd" && site.held[0] == "")
+    }
+
+    @Test(arguments: [true, false]) func `a node without a memory applies an edit of the active list`(wasActive: Bool) throws {
+        var site = try Deployment()
+        if !wasActive { try site.apply("abcd") }
+        site.machines[0].memory = FileMemory()
+        try site.write("ae", to: 0)
+        #expect(site.active == (wasActive ? "ae" : "abcd"))
+    }
+
+    @Test func `an old leader gets only whole lists, and the next leader gets the rest`() throws {
+        var site = try Deployment()
+        site.leaderLevel = FeatureLevel.listEdits - 1
+        try site.write("abd", to: 0)
+        try site.write("abce", to: 1)
+        #expect(site.active == "abd" && site.held[1] == "-d +c +e")
+        site.leaderLevel = FeatureLevel.listEdits
+        try site.settle()
+        #expect(site.active == "abde" && site.held[1] == "")
+    }
+
+    @Test func `an edit that was worked out from another list changes nothing`() throws {
+        var site = try Deployment()
+        site.machines[0].file = FileReading(Deployment.list("a"))
+        let late = try #require(site.decide(0) as ListEdit?)
+        site.cluster.pass(seconds: 1)
+        site.cluster.put(Deployment.list("abcd"), from: "m2")
+        #expect(try !site.cluster.change(.edit(late)))
+    }
+
+    @Test func `imported targets are neither held nor listed`() throws {
+        var site = try Deployment()
+        var change = TargetSetChange()
+        change.added = Deployment.list("ij").targets
+        site.cluster.apply(TargetSetRound(change: change))
+        change = TargetSetChange()
+        change.listings = ["i", "j"].map { TargetSetChange.Listed(target: site.cluster.id($0), listing: TargetListing(sources: 1)) }
+        site.cluster.apply(TargetSetRound(change: change))
+        try site.write("ab", to: 0)
+        try site.write("abcd", to: 1)
+        #expect(site.active == "abd" && site.held == ["", "", ""])
+        #expect(Deployment.text(site.cluster.view.targetSet.targets) == "abdij")
+    }
+}
