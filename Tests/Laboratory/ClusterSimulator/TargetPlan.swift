@@ -10,6 +10,8 @@ struct TargetPlan: Sendable {
     let racks: Int
     /// The machines have files that list the servers. Otherwise an operator applies the lists.
     let hasFiles: Bool
+    /// Whether the nodes run with `--watch.protect`.
+    private(set) var protectsFiles: Bool = false
     let timing: TargetSetTiming
     let faults: [RunPlan.FaultPlan]
     /// How each server is probed; empty when all are plain TCP targets.
@@ -67,6 +69,7 @@ struct TargetPlan: Sendable {
         let killsRack = plan.scenario?.killsRack == true
         racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))
         hasFiles = random.number(below: 3) > 0 || plan.scenario == .lostList
+        protectsFiles = plan.scenario == nil && plan.seed % 11 < 6
         // As much faster than in production as the heartbeats, as far as that is allowed.
         let interval = max(TargetSetTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
         timing = try TargetSetTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))

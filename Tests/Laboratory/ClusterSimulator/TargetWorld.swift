@@ -28,6 +28,7 @@ struct TargetWorld {
     var lists: [TargetList] = []
     /// The position of the list in each machine's file; nil without a file.
     var files: [Int?]
+    var records: [SimulatedRecords]
     /// Tickets of commands that apply a list. Other commands have smaller ones.
     var lastTicket = TargetWorld.firstTicket
     static let firstTicket: UInt64 = 1 << 40
@@ -66,6 +67,7 @@ struct TargetWorld {
         cuts = Array(repeating: 0, count: machines * plan.count)
         obstacles = cuts
         files = Array(repeating: nil, count: machines)
+        records = Array(repeating: SimulatedRecords(), count: machines)
         guard plan.isOn else { return }
         for way in cuts.indices where labels.isOutside(way / plan.count, of: way % plan.count) { cuts[way] = 1 }
         lists = [TargetList(servers.indices.map { target($0, port: 80, isRelabelled: false, probers: labels.first(of: $0)) })]

@@ -5,12 +5,16 @@ import RaftCore
 /// The list in force is the newest that took effect, by the words of the documentation: a node's file takes effect when its content
 /// changes. The first content that the cluster hears of from a node counts only while no list is in force.
 ///
+/// With `--watch.protect`, a node changes the list only towards its file, and a target leaves or changes only if an edit has touched it.
+///
 /// Servers are in maintenance only by the command of an operator.
 struct TargetLists {
     /// All lists that were written, by their digests.
     private var lists: [ListDigest: TargetList] = [:]
     /// The contents that each node's file has had.
     private var written: [NodeID: [ListDigest]] = [:]
+    /// With `--watch.protect`, the contents that each machine has read, by its name.
+    private var edited: [String: [TargetList]] = [:]
     /// The lists that operators have applied.
     private var applied: [ListDigest] = []
     private var commands: [UInt64: Command] = [:]
@@ -68,6 +72,12 @@ struct TargetLists {
         written[id, default: []].append(list.digest)
     }
 
+    /// A process with `--watch.protect` has read its file. `wanted` only supplies the targets of a digest, and excuses nothing.
+    mutating func read(_ list: TargetList, on name: String, wanting wanted: TargetList?) {
+        if edited[name]?.last != list { edited[name, default: []].append(list) }
+        if let wanted { lists[wanted.digest] = wanted }
+    }
+
     /// An operator applies a list.
     mutating func asked(for list: TargetList, ticket: UInt64) {
         lists[list.digest] = list
@@ -111,7 +121,7 @@ struct TargetLists {
             guard written[file.node]?.contains(file.digest) == true else { throw fail("tells a file of \(file.node) that it never had") }
             let known = files[file.node]
             let takesEffect = file.digest != before && (before == nil || (known != nil && known != file.digest))
-            guard takesEffect == (change.list != nil) else {
+            guard takesEffect == (change.list != nil) || !edited.isEmpty else {
                 let rule = takesEffect ? "changed, and does not take effect" : "is not new, and takes effect"
                 throw fail("has the file of \(file.node), which \(rule)")
             }
@@ -119,10 +129,21 @@ struct TargetLists {
         }
         if !change.maintained.isEmpty { setAside[seen] = change.maintained.map(\.maintenance) }
         guard let list = change.list else { return }
-        guard change.file.map({ $0.digest == list.digest && !list.isByHand }) ?? (list.isByHand && applied.contains(list.digest)) else {
+        let isFromFile: Bool = edited.isEmpty ? change.file?.digest == list.digest : followsEdit(list, from: before)
+        guard list.isByHand ? change.file == nil && applied.contains(list.digest) : isFromFile else {
             throw fail("puts a list in force that came from nowhere")
         }
         inForce.append((seen, list.digest))
+    }
+
+    /// Whether one content of the source's file explains each difference between the two lists.
+    private func followsEdit(_ mark: TargetSetChange.ListMark, from before: ListDigest?) -> Bool {
+        guard let new = lists[mark.digest], let contents = edited[mark.source] else { return false }
+        let old: TargetList = before.flatMap { lists[$0] } ?? TargetList([])
+        func target(_ name: String, in list: TargetList) -> Target? { list.targets.first { $0.name == name } }
+        let differing: [String] = (old.targets + new.targets).map(\.name).filter { target($0, in: old) != target($0, in: new) }
+        return differing.allSatisfy { name in !old.contains(name) || contents.contains { target(name, in: $0) != target(name, in: new) } }
+            && contents.contains { content in differing.allSatisfy { target($0, in: content) == target($0, in: new) } }
     }
 
     // MARK: The view

@@ -40,7 +40,7 @@ extension Simulator {
         let untold = machines.first { machine in
             let id = machine.identity.id
             guard let file = targets.files[machine.slot], machine.isRunning, governing.member(id) != nil else { return false }
-            return targets.shown.files[id] != targets.lists[file].digest
+            return targets.plan.protectsFiles ? hasPendingEdit(machine.slot) : targets.shown.files[id] != targets.lists[file].digest
         }
         guard let untold else { return false }
         if targets.filesDue.phase != phaseNumber { targets.filesDue = (phaseNumber, now + 17 * RunPlan.second) }

@@ -12,6 +12,8 @@ enum TargetEvent {
     case prober(slot: Int, boot: UInt32)
     /// A process reads its file.
     case file(slot: Int, boot: UInt32)
+    /// With `--watch.protect`, a process compares its file with its view again.
+    case poll(slot: Int, boot: UInt32)
     case fault(position: Int)
     case faultEnds(number: Int)
 }
@@ -26,6 +28,8 @@ extension Simulator {
             if machines[slot].isRunning { try probe(from: slot) }
         case .file(let slot, let boot):
             if machines[slot].boot == boot { try readFile(slot) }
+        case .poll(let slot, let boot):
+            if machines[slot].boot == boot { try pollFile(slot) }
         case .fault(let position): try targetFaultDue(position)
         case .faultEnds(let number): endTargetFault(number)
         }
@@ -166,6 +170,7 @@ extension Simulator {
 
     /// A process looks at its file soon after its start.
     mutating func expectFile(_ slot: Int) {
+        if targets.plan.protectsFiles, targets.plan.hasFiles, targets.plan.isOn { expectPoll(slot) }
         guard targets.files[slot] != nil else { return }
         heap.push(.targets(.file(slot: slot, boot: machines[slot].boot)), at: now + plan.timing.heartbeat)
     }
@@ -174,6 +179,7 @@ extension Simulator {
         guard let file = targets.files[slot] else { return }
         let list = targets.lists[file]
         if let inForce = targets.shown.list, inForce.digest != list.digest { report.faults.count(.oldList) }
+        if targets.plan.protectsFiles { return try settleFile(slot) }
         checkers.targets.lists.wrote(list, machines[slot].identity.id)
         try feed(.ownList(list), to: slot)
     }
