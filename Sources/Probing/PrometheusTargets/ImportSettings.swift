@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import RegularExpressions
+import WatchList
 
 /// What decides which of a Prometheus server's targets are imported.
 public struct ImportSettings: Sendable {
@@ -22,8 +23,24 @@ public struct ImportSettings: Sendable {
     public var knownJobs: Set<String> = []
     /// The modules of the targets that are imported already. A built-in probe never replaces one of these, because it could be weaker.
     public var knownModules: Set<String> = []
+    /// Whether a member is below `FeatureLevel.presentNames`. The targets then get the names that this member would give them, so that
+    /// they do not change when another node takes over the polls.
+    public var keepsFormerNames: Bool = false
+    /// The further targets (see `OwnerIndex`) that are imported already, by the name of the first target with the same probe.
+    private(set) var knownFurtherTargets: [String: [Target]] = [:]
 
     public init(server: String) { self.server = server }
+
+    /// Records a target that is imported already.
+    public mutating func remember(_ target: Target) {
+        knownAddresses[target.name] = target.address
+        knownLabels[target.name] = target.labels
+        knownJobs.insert(target.source)
+        knownModules.insert(target.module)
+        let suffix: String = target.ownerSuffix
+        guard !suffix.isEmpty, target.name.hasSuffix(suffix) else { return }
+        knownFurtherTargets[String(target.name.dropLast(suffix.count)), default: []].append(target)
+    }
 
     /// Whether Prometheus and all nodes run on one machine. Only then does a target's loopback address mean the same host to all of them.
     var sharesLoopback: Bool { Endpoint(server).isLoopback && (nodes.count <= 1 || nodes.allSatisfy { Endpoint($0.address).isLoopback }) }

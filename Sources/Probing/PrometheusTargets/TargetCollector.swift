@@ -9,6 +9,9 @@ struct TargetCollector {
     private let settings: ImportSettings
     private let sharesLoopback: Bool
     private var targets: [Key: Target] = [:]
+    /// The entries that have the probe of one of `targets`, but other labels `team` or `severity`, by their `ownerSuffix`.
+    private var ofOtherOwners: [Key: [String: Target]] = [:]
+    private var otherOwnersCount: Int = 0
     private let ownEndpoints: Set<Endpoint>
     /// A digest of each exporter's jobs and targets. Replicas of an exporter have the same digest.
     private var exporters: [Endpoint: Int] = [:]
@@ -36,6 +39,7 @@ struct TargetCollector {
 
     private static let maximumWarnings = 100
     private static let maximumExporters = 1_000
+    private static let fullCause: String = "a further target for its team or severity would exceed \(TargetList.maximumTargets) targets"
     private static let advice = "choose jobs with --watch.prometheus-job"
 
     init(_ settings: ImportSettings) {
@@ -54,7 +58,8 @@ struct TargetCollector {
 
     private static func lines(_ remarks: [String: Int]) -> [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
-    var result: SourcePoll.Result {
+    /// Names the targets, and completes the warnings. Call it once, after the last `add`.
+    mutating func finish() -> SourcePoll.Result {
         // The poll can fail if the jobs use several exporters and the user has not chosen among them. This cluster's nodes count as one
         // exporter. Only new targets cause the failure, so imported jobs can be moved to the cluster one at a time.
         let replicas: [Int: String] = Dictionary(
@@ -65,7 +70,14 @@ struct TargetCollector {
             return .failed("its jobs use \(all.count) exporters, such as \(all[0]) and \(all[1]); \(Self.advice)")
         }
         if targets.isEmpty, let first = warnings.first { return .failed("it lists no targets to import: \(first)") }
-        return .listed(TargetList(namedTargets))
+        var listed: [Target] = []
+        var room: Int = TargetList.maximumTargets - targets.count
+        for (key, first) in namedTargets.sorted(by: { $0.target.name < $1.target.name }) {
+            let further: [Target] = furtherTargets(beside: first, key, atMost: room)
+            room -= further.count
+            listed += [first] + further
+        }
+        return .listed(TargetList(listed))
     }
 
     /// Imports one of Prometheus's targets if the settings select it. Records a warning if a selected target must be skipped.
@@ -87,7 +99,15 @@ struct TargetCollector {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
             importedPools.insert(active.pool)
-            keep(target, written: active.parameters["target"] ?? target.address)
+            let written: String = active.parameters["target"] ?? target.address
+            keep(target, written: written)
+            if active.parameters["target"] != nil, settings.relabelling.job(active.configuredJob).isPending {
+                // The labels `team` and `severity` are not known now, so the further targets stay as they are.
+                for var known in settings.knownFurtherTargets[target.name] ?? [] where known.source == target.source {
+                    known.name = target.name
+                    keep(known, written: written)
+                }
+            }
             if active.hasProbePath, active.intervalMilliseconds == 0 {
                 remark("in job \(active.pool.quoted), --watch.interval applies, because the server does not tell the scrape interval")
             }
@@ -139,22 +159,22 @@ struct TargetCollector {
 
     /// The targets with unique names. If two masked addresses have the same checksum, one gets a longer checksum. A target that is imported
     /// already keeps its name.
-    private var namedTargets: [Target] {
-        var named = targets.filter { $0.key.secretAddress == nil }.map(\.value)
+    private var namedTargets: [(key: Key, target: Target)] {
+        var named: [(key: Key, target: Target)] = targets.filter { $0.key.secretAddress == nil }.map { ($0.key, $0.value) }
         let masked = targets.compactMap { key, target in
             key.secretAddress.map { written in
                 let rest = target.name.dropFirst(Self.masked(written).count)
-                return (target: target, names: MaskedName.widths.lazy.map { Self.masked(written, bits: $0) + rest })
+                return (key: key, target: target, names: MaskedName.widths.lazy.map { Self.masked(written, bits: $0) + rest })
             }
         }
         let known = Set(settings.knownAddresses.values)
         var taken: Set<String> = []
         func rank(_ one: Target) -> (Int, String) { (known.contains(one.address) ? 0 : 1, one.address) }
-        for (var target, names) in masked.sorted(by: { rank($0.target) < rank($1.target) }) {
+        for (key, var target, names) in masked.sorted(by: { rank($0.target) < rank($1.target) }) {
             let own = known.contains(target.address) ? names.first { settings.knownAddresses[$0] == target.address } : nil
             target.name = own ?? names.first { !taken.contains($0) } ?? target.name
             taken.insert(target.name)
-            named.append(target)
+            named.append((key, target))
         }
         return named
     }
@@ -175,19 +195,59 @@ struct TargetCollector {
         return fitted.labels
     }
 
-    /// Stores a target. If several jobs have the same probe, keeps only the target with the shortest interval. In a tie, the first job by
-    /// name wins.
+    /// Stores a target. If several jobs have the same probe, the target that `ranks` first gets the name.
     private mutating func keep(_ target: Target, written address: String) {
         let key: Key = Key(
             name: target.name, secretAddress: target.name.hasPrefix(address) || Redaction.text(address) == address ? nil : address)
         guard let other = targets.updateValue(target, forKey: key), other != target else { return }
+        let (first, second) = Self.ranks(other, before: target) ? (other, target) : (target, other)
+        targets[key] = first
+        let suffix: String = second.ownerSuffix
+        guard !settings.keepsFormerNames, suffix != first.ownerSuffix else { return leaveOut(second, for: first) }
+        if let rival = ofOtherOwners[key]?[suffix] {
+            guard rival != second else { return }
+            let (kept, lost) = Self.ranks(rival, before: second) ? (rival, second) : (second, rival)
+            ofOtherOwners[key]?[suffix] = kept
+            leaveOut(lost, for: kept)
+        } else if otherOwnersCount < TargetList.maximumTargets {
+            ofOtherOwners[key, default: [:]][suffix] = second
+            otherOwnersCount += 1
+        } else {
+            omit(second.source, Self.fullCause, isLoss: true)
+        }
+    }
+
+    /// The shortest interval wins. In a tie, the first job by name wins.
+    private static func ranks(_ one: Target, before other: Target) -> Bool {
         func rank(_ one: Target) -> (UInt32, String, String, UInt32, String) {
             let labels = one.labels.map { "\($0.name)=\($0.value)" }.joined(separator: "\n")
             return (one.intervalMilliseconds, one.source, labels, one.timeoutMilliseconds, one.address)
         }
-        let (first, second) = rank(other) < rank(target) ? (other, target) : (target, other)
-        targets[key] = first
-        omit(second.source, "the same probe is imported already", isLoss: !second.checkLabels.allSatisfy(first.labels.contains))
+        return rank(one) < rank(other)
+    }
+
+    /// The targets with the probe of `first` that `OwnerIndex` keeps apart from it.
+    private mutating func furtherTargets(beside first: Target, _ key: Key, atMost room: Int) -> [Target] {
+        guard let entries = ofOtherOwners[key] else { return [] }
+        var owners: OwnerIndex = OwnerIndex()
+        owners.add(first, listedAs: first.name)
+        var further: [String: Target] = [:]
+        for var entry in entries.values.sorted(by: Self.ranks) {
+            if let covering = owners.target(covering: entry, listedAs: first.name) {
+                leaveOut(entry, for: further[covering] ?? first)
+            } else if further.count < room {
+                entry.name = first.name + entry.ownerSuffix
+                further[entry.name] = entry
+                owners.add(entry, listedAs: first.name)
+            } else {
+                omit(entry.source, Self.fullCause, isLoss: true)
+            }
+        }
+        return Array(further.values)
+    }
+
+    private mutating func leaveOut(_ entry: Target, for kept: Target) {
+        omit(entry.source, "the same probe is imported already", isLoss: !entry.checkLabels.allSatisfy(kept.labels.contains))
     }
 
     private mutating func omit(_ job: String, _ cause: String, isLoss: Bool) {

@@ -30,11 +30,12 @@ public struct TargetImport: Sendable {
     }
 
     public init(_ reader: Reader) {
-        result = reader.failure.map { .failed($0) } ?? reader.collector.result
+        var collector: TargetCollector = reader.collector
+        result = reader.failure.map { .failed($0) } ?? collector.finish()
         guard reader.failure == nil else { return }
         isPartial = reader.isPartial
-        warnings = reader.collector.warnings
-        ignored = reader.collector.ignored
+        warnings = collector.warnings
+        ignored = collector.ignored
         pools = reader.pools
         if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
     }

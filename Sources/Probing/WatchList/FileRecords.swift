@@ -17,9 +17,14 @@ public struct FileRecords: Equatable, Sendable {
         memory = Self.memoryFile(in: storagePath).read() ?? FileMemory()
     }
 
+    /// The list that the node reports for its files (see `KnownContents.list`).
+    public func list(from loaded: LoadedTargets, of node: NodeID, in targetSet: TargetSet) -> TargetList {
+        known.list(from: loaded, of: node, in: targetSet)
+    }
+
     /// Records the files' content, and returns it with the list that the node reports for it. This may block on the disk.
     public mutating func record(_ loaded: LoadedTargets, of node: NodeID, in targetSet: TargetSet) -> FileReading {
-        let list: TargetList = loaded.list(of: node, in: targetSet)
+        let list: TargetList = self.list(from: loaded, of: node, in: targetSet)
         return loaded.reading(of: list, formerReadings: known.record(loaded, as: list.digest, accepted: targetSet.files[node]))
     }
 

@@ -1,5 +1,6 @@
 public import ClusterHealth
 import FoundationEssentials
+public import RaftCore
 
 /// Records which lists the recent contents of a node's target files have produced. An unchanged file can produce another list when the
 /// modules change, and that must not count as an edit.
@@ -32,6 +33,21 @@ public struct KnownContents: Equatable, Sendable {
 
     /// Whether version 2.0 has held back the last reading, because it was a template or an edit of one.
     public var endsWithheld: Bool { readings.last?.isWithheld == true }
+
+    /// The list that a node with these files reports to the cluster.
+    ///
+    /// A store can hold the list that an earlier version has made of the files. The present list would rename or add targets, so it waits
+    /// for an edit or for `watch apply`. Until then the node reports the former list, so that its files count as unchanged, and their next
+    /// edit is not taken for stale.
+    public func list(from reading: LoadedTargets, of node: NodeID, in targetSet: TargetSet) -> TargetList {
+        guard let active = targetSet.list?.digest, active.differs(from: reading.list.digest) else { return reading.list }
+        let stored: TargetList? = reading.formerLists.first { former in
+            guard targetSet.files[node]?.differs(from: former.digest) == false else { return !active.differs(from: former.digest) }
+            // An edit can leave the former list as it is, for example if it only repeats an address for another team.
+            return readings.last { $0.list == former.digest }.map { $0.content == Data(reading.content) } ?? true
+        }
+        return stored ?? reading.list
+    }
 
     /// Records which list the files' current content has produced. If nothing is recorded yet, this may read the files again, which blocks
     /// on the disk.

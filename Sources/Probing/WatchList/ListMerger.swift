@@ -11,6 +11,8 @@ struct ListMerger {
     /// Targets that repeat an earlier target's address with another module. They get names such as `db1#icmp`, and are added last, so that
     /// a generated name never displaces a target that already has that name.
     private var further: [ListedTarget] = []
+    /// Entries that repeat an earlier target's name and address with other labels `team` or `severity`. `OwnerIndex` decides about them.
+    private var ofOtherOwners: [ListedTarget] = []
     private var modulePlaces: [String: Remark.Place] = [:]
     private var content: ContentDigest = ContentDigest()
     private var templates: [String] = []
@@ -91,16 +93,41 @@ struct ListMerger {
         }
         if mayQualify, listed.isAnotherProbe(of: former) {
             further.append(listed)
-        } else if former.target != listed.target {
-            let place: String = "\(name.quoted) is also at \(former.place)"
-            guard listed.target.checkLabels.allSatisfy(former.target.labels.contains) else {
-                return errors.add(.finding, listed.place, "\(place) without this check; for both, name one with the label member")
+        } else if listed.written == former.written, listed.target.ownerSuffix != former.target.ownerSuffix {
+            ofOtherOwners.append(listed)
+        } else {
+            leaveOut(listed, for: former)
+        }
+    }
+
+    /// Reports what is lost because an entry has the name of an earlier one.
+    private mutating func leaveOut(_ listed: ListedTarget, for former: ListedTarget) {
+        var renamed: Target = listed.target
+        renamed.name = former.target.name
+        guard renamed != former.target else { return }
+        let place: String = "\(listed.target.name.quoted) is also at \(former.place)"
+        guard listed.target.checkLabels.allSatisfy(former.target.labels.contains) else {
+            return errors.add(.finding, listed.place, "\(place) without this check; for both, name one with the label member")
+        }
+        // A duplicate that differs only in ordinary labels gets mere advice, because lists often have one machine in several groups.
+        renamed.labels = former.target.labels
+        let text: String = "\(place) with other labels or another probe. The first one counts"
+        warnings.add(renamed == former.target ? .advice : .finding, listed.place, text)
+    }
+
+    private mutating func addTargetsOfOtherOwners() {
+        var owners: OwnerIndex = OwnerIndex()
+        for var listed in ofOtherOwners {
+            let shared: String = listed.target.name
+            let own: String = shared + listed.target.ownerSuffix
+            if let first = known[shared] { owners.add(first.target, listedAs: shared) }
+            if let former = known[owners.target(covering: listed.target, listedAs: shared) ?? own] {
+                leaveOut(listed, for: former)
+            } else {
+                listed.target.name = own
+                known[own] = listed
+                owners.add(listed.target, listedAs: shared)
             }
-            // A duplicate that differs only in ordinary labels gets mere advice, because lists often have one machine in several groups.
-            var relabelled: Target = listed.target
-            relabelled.labels = former.target.labels
-            let text: String = "\(place) with other labels or another probe. The first one counts"
-            warnings.add(relabelled == former.target ? .advice : .finding, listed.place, text)
         }
     }
 
@@ -109,9 +136,12 @@ struct ListMerger {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
         }
-        let written: TargetList = TargetList(known.values.map(\.target))
-        let masked: TargetList? = written.maskingSecrets()
-        let size: Int = (masked ?? written).size
+        let firstEntries: TargetList = TargetList(known.values.map(\.target))
+        addTargetsOfOtherOwners()
+        let written: TargetList = known.count == firstEntries.targets.count ? firstEntries : TargetList(known.values.map(\.target))
+        let list: TargetList = written.maskingSecrets() ?? written
+        let formerLists: [TargetList] = [firstEntries.maskingSecrets(), firstEntries].compactMap(\.self).filter { $0.digest != list.digest }
+        let size: Int = list.size
         if known.count > TargetList.maximumTargets {
             errors.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
         } else if size > TargetList.maximumBytes {
@@ -122,8 +152,8 @@ struct ListMerger {
         guard errors.isEmpty else { throw WatchListErrors(remarks: errors.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return LoadedTargets(
-            list: masked ?? written, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
-            locations: locations, unmasked: masked == nil ? nil : written, templates: templates, examples: examples.sorted(),
+            list: list, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
+            locations: locations, formerLists: formerLists, templates: templates, examples: examples.sorted(),
             modulePlaces: modulePlaces, content: content.value, files: files)
     }
 }

@@ -15,8 +15,8 @@ public struct LoadedTargets: Equatable, Sendable {
     /// The targets' positions in the files, by name. Only names without a colon are included, because only they can clash with a member's
     /// name.
     public let locations: [String: Remark.Place]
-    /// The list without masking, if that differs from `list`.
-    let unmasked: TargetList?
+    /// The lists that earlier versions have made of the same files, as far as they differ from `list`. The oldest version's is last.
+    let formerLists: [TargetList]
     /// The paths of the files that are templates: that of `init`, or an example list.
     let templates: [String]
     /// The names of the example lists' targets, sorted.
@@ -30,18 +30,7 @@ public struct LoadedTargets: Equatable, Sendable {
     public var warnings: [String] { remarks.map(\.description) }
 
     /// The digests of the lists that the files can stand for.
-    public var digests: [ListDigest] { [list, unmasked].compactMap { $0?.digest } }
-
-    /// The list that a node with these files reports to the cluster.
-    ///
-    /// A store of version 1.5 can hold this list unmasked. Masking renames targets, so it waits for an edit or for `watch apply`. Until then
-    /// the node reports the unmasked list, so that its files count as unchanged, and their next edit is not taken for stale.
-    public func list(of node: NodeID, in targetSet: TargetSet) -> TargetList {
-        let active: ListDigest? = targetSet.list?.digest
-        let accepted: ListDigest? = targetSet.files[node]
-        guard let unmasked, active?.differs(from: list.digest) == true else { return list }
-        return [active, accepted].contains { $0?.differs(from: unmasked.digest) == false } ? unmasked : list
-    }
+    public var digests: [ListDigest] { ([list] + formerLists).map(\.digest) }
 
     /// What `FileMemory` needs to know about the files, whose list is `list`.
     public func reading(of list: TargetList, formerReadings: [ListDigest]) -> FileReading {
@@ -62,6 +51,6 @@ public struct LoadedTargets: Equatable, Sendable {
         let modules: ListModules = modulePlaces.keys.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
         let other: WatchFiles = WatchFiles(patterns: files.patterns, modules: modules)
         guard case .success(let former) = Result(catching: { try other.read() }) else { return nil }
-        return former.content == content ? (former.unmasked ?? former.list).digest : nil
+        return former.content == content ? (former.formerLists.last ?? former.list).digest : nil
     }
 }

@@ -21,7 +21,9 @@ package struct TargetTitles: Sendable {
         all = targets.map { $0.chosenTitle ?? $0.plainName }
         let plain: [String] = all
         for twins in Dictionary(grouping: plain.indices, by: { plain[$0] }).values where twins.count > 1 {
-            let qualifiers: [(Target) -> String] = [\.probedModule, { $0.hostname.isEmpty ? $0.probedModule : $0.hostname }, \.plainName]
+            let qualifiers: [(Target) -> String] = [
+                \.probedModule, { $0.hostname.isEmpty ? $0.probedModule : $0.hostname }, \.plainName, \.owner,
+            ]
             let telling: ((Target) -> String)? = qualifiers.first { qualifier in
                 Set(twins.map { qualifier(targets[$0]) }).count == twins.count
             }
@@ -122,12 +124,13 @@ package struct TargetTitles: Sendable {
 extension Target {
     var chosenTitle: String? { publishedSetting("quorum_title").flatMap { $0.allSatisfy(\.isWhitespace) ? nil : $0 } }
 
-    /// The target's name with secrets masked, and without the suffixes that make it unique: `ADDRESS#HASH#MODULE#HOSTNAME@JOB` gives
-    /// `ADDRESS`.
+    /// The target's name with secrets masked, and without the suffixes that make it unique:
+    /// `ADDRESS#HASH#MODULE#HOSTNAME#TEAM#SEVERITY@JOB` gives `ADDRESS`.
     fileprivate var plainName: String {
         var rest: Substring = name[...]
-        for (mark, part) in [("@", source), ("#", hostname)] where !part.isEmpty && rest.hasSuffix(mark + part) {
-            rest = rest.dropLast(part.count + 1)
+        let further: String = name.contains("#") ? ownerSuffix : ""
+        for (mark, part) in [("@", source), ("", further), ("#", hostname)] where !part.isEmpty && rest.hasSuffix(mark + part) {
+            rest = rest.dropLast(mark.count + part.count)
         }
         if let mark = rest.lastIndex(of: "#") {
             let suffix: String = String(rest[mark...].dropFirst())
@@ -140,4 +143,9 @@ extension Target {
     }
 
     private var hasMaskedName: Bool { publishedAddress != address && name.contains("xxxxx") }
+}
+
+extension Target {
+    /// Who hears of the target's outage, such as `shop, critical`.
+    fileprivate var owner: String { [label("team"), label("severity") ?? "critical"].compactMap(\.self).joined(separator: ", ") }
 }

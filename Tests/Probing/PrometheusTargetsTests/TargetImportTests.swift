@@ -35,6 +35,20 @@ import Testing
         #expect((1..<100).contains(longer), "only names that collide get more of the checksum")
     }
 
+    @Test func anotherTeamOrSeverityIsAFurtherTargetOnceAllMembersKnowThat() {
+        let owners = [#","team":"lab","severity":"info""#, #","team":"shop","severity":"critical""#, #","team":"shop""#, "", ""]
+        let entries = owners.enumerated().map { entry("box/probe?target=a", job: "j\($0)", labels: $1) }
+        let found = read(entries)
+        #expect(found.targets.map(\.name) == ["a#http_2xx", "a#http_2xx#shop#critical"] && found.targets.map(\.source) == ["j0", "j1"])
+        #expect(found.warnings.count == 3 && read(entries.reversed()).targets == found.targets)
+        #expect(read(entries) { $0.keepsFormerNames = true }.targets == [found.targets[0]])
+        let withoutRules = read((0..<2).map { entry("box/probe?target=a", job: "j\($0)") }) { settings in
+            settings.relabelling = MetricRelabelling().reading(status: 503, body: [])
+            for target in found.targets { settings.remember(target) }
+        }
+        #expect(withoutRules.targets == found.targets)
+    }
+
     @Test func aProbeKeepsItsModuleHostnameTimingAndLabels() {
         let labels = [Target.Label(name: "exported_role", value: "db"), Target.Label(name: "job", value: "web")]
         var expected = Target(name: "https://a/?q=b c#http_2xx#h", address: "https://a/?q=b c", labels: labels)

@@ -27,6 +27,13 @@ import Testing
             ])
     }
 
+    @Test func `targets of several teams have the team in their titles`() {
+        let targets = [("db:1", "lab"), ("db:1#shop", "shop")].map { name, team in
+            Target(name: name, address: "db:1", labels: [Target.Label(name: "team", value: team)])
+        }
+        #expect(TargetTitles(targets).all == ["db:1 (lab, critical)", "db:1 (shop, critical)"])
+    }
+
     @Test(arguments: [
         ("https://shop.example/", [1]), ("shop.example", [1]), ("h1", [3]), ("h1 (icmp)", [2]), ("10.0.0.7:5432", [4]), ("Web shop", [5]),
         ("http://a/?token=guess", [6]), ("http://a/?token=secret", [6]), ("db05", []),

@@ -131,7 +131,7 @@ final class OwnListFiles: Sendable {
         let situation: FileSituation = FileSituation(of: snapshot.status.id, in: snapshot.view, leader: snapshot.status.leader)
         guard let reading = state.withLock({ $0.settled == situation ? nil : $0.reading }) else { return }
         let targetSet: TargetSet = snapshot.view.targetSet
-        let list: TargetList = reading.list(of: situation.node, in: targetSet)
+        let list: TargetList = records.withLock { $0.list(from: reading, of: situation.node, in: targetSet) }
         let difference: ListDifference = ListDifference(of: list, from: targetSet)
         try records.withLock { records in
             let stored: FileRecords = records

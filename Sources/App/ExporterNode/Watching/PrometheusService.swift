@@ -148,12 +148,8 @@ struct PrometheusService: Service {
         settings.relabelling = relabelling
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
-        for target in view.targetSet.targets where !target.source.isEmpty {
-            settings.knownAddresses[target.name] = target.address
-            settings.knownLabels[target.name] = target.labels
-            settings.knownJobs.insert(target.source)
-            settings.knownModules.insert(target.module)
-        }
+        settings.keepsFormerNames = view.member(below: FeatureLevel.presentNames) != nil
+        for target in view.targetSet.targets where !target.source.isEmpty { settings.remember(target) }
         return settings
     }
 
