@@ -1,5 +1,6 @@
 import ClusterHealth
 import CommandParsing
+import DocumentFiles
 import Foundation
 import Glibc
 import RaftCore
@@ -45,7 +46,16 @@ extension WatchCommand {
                 throw NoTargetList(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
             }
             let targets: [Target] = state.view.targetSet.listedTargets
-            let export: ListExport = ListExport(targets, modules: settings?.listModules ?? ListModules(evidentFrom: targets))
+            let modules: ListModules = settings?.listModules ?? ListModules(evidentFrom: targets)
+            let export: ListExport = ListExport(targets, modules: modules, replacing: try replacedFile())
+            if let label = export.lostLabel, let output {
+                throw CommandFailure(
+                    description: "\(output.printable) is not replaced, because it would lose a secret: the cluster has only a mask for the "
+                        + "label \(label.quoted), and no value in the file fits that mask. Export to another file, and compare both")
+            }
+            if let label = export.maskedLabel {
+                WatchCommand.warn("the label \(label.quoted) has xxxxx in place of a secret, because the cluster stores only that mask")
+            }
             if let name = export.inexact.first {
                 WatchCommand.warn(
                     "a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name). "
@@ -60,6 +70,23 @@ extension WatchCommand {
             print("\(output.printable) has \(Words.number(targets.count)) target\(targets.count == 1 ? "" : "s")")
             func resolved(_ path: String) -> String { URL(filePath: path).resolvingSymlinksInPath().path }
             if settings?.files?.map(resolved) == [resolved(output)] { try awaitAcceptance(after: state) }
+        }
+
+        private func replacedFile() throws(CommandFailure) -> ReplacedFile {
+            // `PrivateFiles.replace` refuses what is no regular file.
+            var status: stat = stat()
+            guard let output, output != "-", unsafe stat(output, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+                return ReplacedFile()
+            }
+            do throws(ListProblem) {
+                let bytes: [UInt8] = try ListFile.bytes(output)
+                // A file in a broken encoding is replaced like any other broken file.
+                let decoded: Result<[UInt8], any Error> = Result { try ListFile.decoded(bytes) }
+                guard case .success(let text) = decoded else { return ReplacedFile(bytes, isJSON: false) }
+                return ReplacedFile(text, isJSON: output.lowercased().hasSuffix(".json"))
+            } catch {
+                throw CommandFailure(description: "\(output.printable) is not replaced: \(error.text)")
+            }
         }
 
         /// Reads the data from the backup, the running node or its store.

@@ -33,7 +33,7 @@ struct SecretFiles: Sendable {
         let text: String = try directory.decodedText(SetupDescription.fileName) ?? ""
         for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
             let isSecret: Bool = urls.contains { url in line.split { " \"',[]#".contains($0) }.contains(url[...]) }
-            if isSecret || Redaction.text(String(line)) != line { linesWithSecrets.append(index + 1) }
+            if isSecret || Redaction.prose(String(line)) != line { linesWithSecrets.append(index + 1) }
         }
         linesWithSecrets = Set(linesWithSecrets + Self.secrets(in: document["alertmanager"] ?? .nothing)).sorted()
         // Read the password last, because one such as `admin` is also an ordinary word of setup.yml.

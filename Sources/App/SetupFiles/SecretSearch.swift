@@ -18,10 +18,22 @@ enum SecretSearch {
         for (index, part) in bytes.filter({ $0 != 0 }).split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             let line: String = String(decoding: part, as: UTF8.self)
             let isKey: Bool = part.contains(UInt8(ascii: "-")) && line.contains("PRIVATE KEY-----")
-            if isKey || Redaction.text(line) != line { found.insert(index + 1) }
+            if isKey || Redaction.prose(line) != line { found.insert(index + 1) }
         }
         if readsKeys, case .success(let document) = Result(catching: { try YAMLValue.read(bytes, path: "") }) {
             found.formUnion(lines(in: document, under: ""))
+        }
+        return found.isEmpty ? nil : found.sorted()
+    }
+
+    /// Like `lines(in:readsKeys:)` for a target file. An address also counts if its path has a key, unless `member` publishes it anyway.
+    static func lines(inTargetList bytes: [UInt8]) -> [Int]? {
+        var found: Set<Int> = Set(lines(in: bytes, readsKeys: false) ?? [])
+        if case .success(let document) = Result(catching: { try YAMLValue.read(bytes, path: "") }) {
+            for group in document.items {
+                let entries: [YAMLValue] = (group["targets"]?.items ?? []).filter { $0.text != group["labels"]?["member"]?.text }
+                found.formUnion(entries.filter { $0.text.map(Redaction.address) != $0.text }.map(\.line))
+            }
         }
         return found.isEmpty ? nil : found.sorted()
     }

@@ -40,7 +40,7 @@ extension SetupChange {
         for path in [SetupPlan.listName, "*" + SetupPlan.targetsPath].flatMap(directory.matches) {
             // Skip an unreadable target list, because the check of the list reports that error.
             guard case .success(let bytes?) = Result(catching: { try directory.read(path) }) else { continue }
-            found[path] = SecretSearch.lines(in: bytes, readsKeys: false)
+            found[path] = SecretSearch.lines(inTargetList: bytes)
         }
         if !plan.secrets.linesWithSecrets.isEmpty { found[SetupDescription.fileName] = plan.secrets.linesWithSecrets }
         return found

@@ -66,9 +66,9 @@ package struct TargetAudit {
         return Finding(.labelIgnored, lines: lines(causes), count: causes.count, names: causes.map(\.name).sorted())
     }
 
-    /// Returns a finding about the targets whose names or labels have a secret. Only a list from before version 2.0 has such targets.
+    /// Returns a finding about the targets whose names or labels have a secret. Only a list from an earlier version has such targets.
     package static func publishedSecrets(among listed: [Target]) -> Finding? {
-        let names: [String] = listed.filter(\.publishesASecret).map(\.name).sorted()
+        let names: [String] = TargetList(listed).namesPublishingASecret
         return names.isEmpty ? nil : Finding(.secretPublished, count: names.count, names: names)
     }
 

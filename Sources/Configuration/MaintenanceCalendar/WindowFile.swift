@@ -67,7 +67,7 @@ public struct WindowFile: Sendable {
     ) throws(OptionError) -> MaintenanceWindow {
         // Join the reason into one line, because a YAML block scalar ends with a line break and may contain more.
         let lines: [Substring] = (try section.string("reason") ?? "").split(whereSeparator: \.isNewline)
-        let reason: String = Redaction.text(lines.joined(separator: " ")).printable
+        let reason: String = Redaction.prose(lines.joined(separator: " ")).printable
         let labels: OptionSection = try section.section("labels")
         let maximumLabels: Int = MaintenanceSchedule.maximumLabels
         let maximumLabelBytes: Int = MaintenanceSchedule.maximumLabelBytes

@@ -9,6 +9,7 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     wire.intervalMilliseconds = round.holds.intervalMilliseconds
     wire.restsOnProbes = round.restsOnProbes
     wire.appliesOwnHolds = round.appliesOwnHolds
+    wire.masksPages = round.masksPages
     wire.answered = round.responded.map(\.rawValue)
     wire.independent = round.independent.map(\.rawValue)
     wire.notes = round.notes.map { note in
@@ -39,6 +40,7 @@ func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormat
             interval: .milliseconds(wire.intervalMilliseconds)), notes: notes)
     round.restsOnProbes = wire.restsOnProbes
     round.appliesOwnHolds = wire.appliesOwnHolds
+    round.masksPages = wire.masksPages
     round.responded = wire.answered.map { TargetID($0) }
     round.independent = wire.independent.map { TargetID($0) }
     return round

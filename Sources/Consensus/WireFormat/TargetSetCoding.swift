@@ -79,6 +79,8 @@ private func wireTargetSetChange(_ change: TargetSetChange, level: UInt32) -> Wi
     wire.maintained = change.maintained.map(wireMaintained)
     if let schedule = change.schedule { wire.schedule = wireSchedule(schedule) }
     if let notices = change.notices { wire.notices = wireNotices(notices) }
+    wire.heirs = change.heirs.map { UInt32(clamping: $0.index) }
+    wire.predecessors = change.heirs.map(\.predecessor.rawValue)
     return wire
 }
 
@@ -86,7 +88,9 @@ private func readTargetSetChange(_ wire: WireRosterChange, _ field: String) thro
     try checkTargets(wire.removed, field + ".removed", pairedWith: [])
     try checkTargets(wire.relabelled.map(\.target), field + ".relabelled", pairedWith: [])
     try checkTargets(wire.updated, field + ".updated", pairedWith: [wire.updatedTable.names.count])
+    try checkTargets(wire.heirs, field + ".heirs", pairedWith: [wire.predecessors.count])
     var change = TargetSetChange()
+    change.heirs = zip(wire.heirs, wire.predecessors).map { TargetSetChange.Heir(index: Int($0), predecessor: TargetID($1)) }
     change.removed = wire.removed.map(TargetID.init)
     for item in wire.relabelled {
         let labels = try readLabels(item.labels, field + ".relabelled.labels")

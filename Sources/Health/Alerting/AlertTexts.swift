@@ -88,7 +88,7 @@ extension AlertSender {
         let causes: [Target.Check] =
             reason.hasPrefix("status ")
             ? [.status] : reason == "body mismatch" ? [.body, .forbiddenBody] : reason.contains("JSON") ? [.json] : []
-        let checks: [String] = target.quotedChecks.filter { $0.check.map(causes.contains) == true }.map {
+        let checks: [String] = target.checks.filter { $0.check.map(causes.contains) == true }.map {
             "\($0.name): \($0.value)".plain
         }
         guard !checks.isEmpty else { return "The log of the service says why." }

@@ -37,7 +37,8 @@ public enum FeatureLevel {
     /// From this level on, a leader takes `TargetSetCommand.edit`. No log entry requires this level.
     public static let listEdits: UInt32 = 13
 
-    /// From this level on, an import has a further target for each further team or severity. No log entry requires this level.
+    /// From this level on, an import has a further target for each further team or severity, and imports and new pages mask
+    /// secrets by their shape. No log entry requires this level.
     public static let presentNames: UInt32 = 13
 
     /// The level of this program.

@@ -85,9 +85,11 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         self.kind = kind
         self.subjects = subjects.map(Self.key)
         count = subjects.count
-        self.summary = Self.cleaned(summary)
-        self.detail = Self.cleaned(detail)
-        self.fields = fields.compactMapValues { $0.map(Self.cleaned) }
+        // These kinds quote a person's reason, whose links must keep working.
+        let rule: Redaction.Rule = kind == .maintenance || kind == .command ? .prose : .text
+        self.summary = Self.cleaned(summary, rule)
+        self.detail = Self.cleaned(detail, rule)
+        self.fields = fields.compactMapValues { $0.map { Self.cleaned($0, rule) } }
     }
 
     /// The event as a sentence that begins with its subjects, such as `db1 is slow`.
@@ -132,8 +134,8 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         return all
     }
 
-    private static func cleaned(_ text: String) -> String {
-        let masked: String = Redaction.text(text)
+    private static func cleaned(_ text: String, _ rule: Redaction.Rule) -> String {
+        let masked: String = rule.masking(text)
         return key(masked.utf8.count <= maximumScalars ? masked : String(masked.unicodeScalars.prefix(maximumScalars)))
     }
 }

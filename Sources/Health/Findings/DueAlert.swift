@@ -70,7 +70,7 @@ extension DueAlert {
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)
         let cause: String = present?.text(first: outage.reason) ?? CauseRow.ofTarget(outage.reason).clause
         let own: [Target.Label] = [
-            Target.Label(name: "address", value: page.subject.publishedAddress), Target.Label(name: "reason", value: outage.reason),
+            Target.Label(name: "address", value: page.address), Target.Label(name: "reason", value: outage.reason),
             Target.Label(name: "since", value: Self.label(page.since)), Target.Label(name: "incident", value: Self.label(outage.incident)),
         ]
         self.init(

@@ -77,7 +77,9 @@ public struct DueList: Sendable {
             let pages: Bool = outage.page != nil || firesAlready(DueAlert.serverDown, status.name, outage)
             if pages { paging.append(item.position) }
             guard pages || listsWaitingPages else { continue }
-            let page: Outage.Page = outage.page ?? Outage.Page(of: status.target, since: outage.since, dueAt: outage.since)
+            let isMasked: Bool = !pages && reading.view.member(below: FeatureLevel.presentNames) == nil
+            let page: Outage.Page =
+                outage.page ?? Outage.Page(of: status.target, since: outage.since, dueAt: outage.since, isMasked: isMasked)
             targets.append(TargetDown(item: item, target: status.published, title: status.title, page: page))
         }
         func pages(_ status: TargetStatus) -> Bool { paging.position(of: status.position) != nil }

@@ -300,8 +300,8 @@ extension Finding {
         case .secretPublished:
             FindingRow(
                 scope: .cluster, title: "The metrics show a secret in the name or a label of \(someTargets).",
-                advice: "The next change of the target list masks it. Give the target the label member, and replace the secret in a "
-                    + "second edit, so that the target keeps its history.", postedFrom: FeatureLevel.keptPlans)
+                advice: "The next change of the target list masks it, which renames the target. Replace the secret. If it is harmless, "
+                    + "keep the name with the label member.", postedFrom: FeatureLevel.keptPlans)
         case .proberUnknown:
             FindingRow(
                 scope: .cluster,

@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Diagnostics
 import DocumentFiles
 public import JSONConditions
 public import RegularExpressions
@@ -23,7 +24,8 @@ public struct TargetChecks: Sendable {
                 continue
             }
             guard let check = label.check, let flaw = take(label.value, for: check, patterns) else { continue }
-            errors.append("the label \(label.name) is \(label.value.quoted); \(flaw)")
+            let keys: [Secret] = Redaction.keys(in: label.value, rule: .check).map(Secret.init)
+            errors.append("the label \(label.name) is \(Redaction.check(label.value).quoted); \(Secret.masking(keys, in: flaw))")
         }
     }
 

@@ -1,5 +1,4 @@
 import ClusterHealth
-import Diagnostics
 import DocumentFiles
 import ProbeOptions
 import WatchList
@@ -12,13 +11,14 @@ struct FittedLabels {
     /// Messages about the labels that were cut or left out.
     private(set) var losses: [String] = []
 
-    init(_ written: [String: String]) {
+    /// - Parameter masking: gives a label's value without its secrets.
+    init(_ written: [String: String], masking: (Target.Label) -> String) {
         let kept: [(key: String, value: String)] = written.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
         var standIn: Target.Label?
         for (name, label) in zip(PublishedLabels.names(for: kept.map(\.key)), kept) {
             let check: Target.Check? = Target.Check(rawValue: name)
             // Masking or cutting would change what a check means.
-            let value: String = check == nil ? Redaction.text(label.value) : label.value
+            let value: String = check == nil ? masking(Target.Label(name: name, value: label.value)) : label.value
             if name.utf8.count > PublishedLabels.maximumNameBytes {
                 losses.append("the label \(name.quoted) is left out, because its name is too long")
             } else if value.utf8.count <= PublishedLabels.maximumValueBytes {

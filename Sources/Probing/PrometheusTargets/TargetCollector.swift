@@ -94,8 +94,9 @@ struct TargetCollector {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
             target.source = FittedLabels.cut(active.pool, to: PublishedLabels.maximumNameBytes)
-            target.labels = labels(of: active, named: target.name)
-            if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
+            let knownName: String = knownName(of: target.name, written: active.parameters["target"])
+            target.labels = labels(of: active, target, knownAs: knownName)
+            if settings.knownAddresses[knownName] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
             importedPools.insert(active.pool)
@@ -132,13 +133,13 @@ struct TargetCollector {
         let module = active.parameters["module"] ?? "http_2xx"
         let hostname = active.parameters["hostname"] ?? ""
         var target: Target
-        var named = Target(name: Self.masked(address), address: address)
+        var named = Target(name: masked(address), address: address)
         named.hostname = hostname
         let name = named.name(qualifiedBy: module)
         let allowsBuiltIn = settings.modules == nil && hostname.isEmpty && !settings.knownModules.contains(module)
         if allowsBuiltIn, let builtIn = BuiltInModule(named: module) {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
-        } else if settings.modules?.contains(module) == true || settings.knownAddresses[name] != nil {
+        } else if settings.modules?.contains(module) == true || settings.knownAddresses[knownName(of: name, written: address)] != nil {
             // Keep an already imported target even if its module is missing here. Otherwise one node's outdated module file would remove
             // targets and resolve their alerts.
             target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
@@ -155,22 +156,33 @@ struct TargetCollector {
         do { return try make() } catch { throw Omission(cause: "the address \(error.found)") }
     }
 
-    private static func masked(_ address: String, bits: Int = 16) -> String { MaskedName(address: address)?.text(bits: bits) ?? address }
+    private var rule: Redaction.Rule { settings.keepsFormerNames ? .former : .address }
+
+    private func masked(_ address: String, bits: Int = 16) -> String {
+        MaskedName(address: address, rule: rule)?.text(bits: bits) ?? address
+    }
+
+    /// The name under which a target is imported already. It differs from `name` if `keepsFormerNames` has just changed.
+    private func knownName(of name: String, written address: String?) -> String {
+        guard let address, settings.knownAddresses[name] == nil, Redaction.address(address) != address else { return name }
+        let other: String = MaskedName(address: address, rule: rule == .former ? .address : .former)?.text() ?? address
+        return other + name.dropFirst(masked(address).count)
+    }
 
     /// The targets with unique names. If two masked addresses have the same checksum, one gets a longer checksum. A target that is imported
     /// already keeps its name.
     private var namedTargets: [(key: Key, target: Target)] {
         var named: [(key: Key, target: Target)] = targets.filter { $0.key.secretAddress == nil }.map { ($0.key, $0.value) }
-        let masked = targets.compactMap { key, target in
+        let unnamed = targets.compactMap { key, target in
             key.secretAddress.map { written in
-                let rest = target.name.dropFirst(Self.masked(written).count)
-                return (key: key, target: target, names: MaskedName.widths.lazy.map { Self.masked(written, bits: $0) + rest })
+                let rest = target.name.dropFirst(masked(written).count)
+                return (key: key, target: target, names: MaskedName.widths.lazy.map { [self] in masked(written, bits: $0) + rest })
             }
         }
         let known = Set(settings.knownAddresses.values)
         var taken: Set<String> = []
         func rank(_ one: Target) -> (Int, String) { (known.contains(one.address) ? 0 : 1, one.address) }
-        for (key, var target, names) in masked.sorted(by: { rank($0.target) < rank($1.target) }) {
+        for (key, var target, names) in unnamed.sorted(by: { rank($0.target) < rank($1.target) }) {
             let own = known.contains(target.address) ? names.first { settings.knownAddresses[$0] == target.address } : nil
             target.name = own ?? names.first { !taken.contains($0) } ?? target.name
             taken.insert(target.name)
@@ -179,15 +191,24 @@ struct TargetCollector {
         return named
     }
 
-    private mutating func labels(of active: ActiveTarget, named name: String) -> [Target.Label] {
+    private mutating func labels(of active: ActiveTarget, _ target: Target, knownAs name: String) -> [Target.Label] {
+        let keepsFormerNames: Bool = settings.keepsFormerNames
+        func masking(_ label: Target.Label) -> String {
+            guard !keepsFormerNames else { return Redaction.Rule.former.masking(label.value) }
+            guard label.name != Dependencies.label else { return label.value.published }
+            guard !SettingLabel.isMistypedCheck(label) else { return Redaction.check(label.value) }
+            return target.rule(for: label, written: active.parameters["target"] ?? "").masking(label.value)
+        }
         var all: [String: String] = active.labels
         if active.parameters["target"] != nil {
             let job: MetricRelabelling.Job = settings.relabelling.job(active.configuredJob)
             if let doubt = job.doubt { remark("in job \(active.pool.quoted), \(doubt)") }
-            if job.isPending, let last = settings.knownLabels[name] { return last }
+            if job.isPending, let last = settings.knownLabels[name] {
+                return last.map { $0.check == nil ? Target.Label(name: $0.name, value: masking($0)) : $0 }
+            }
             all = active.probeLabels(after: job.rules)
         }
-        let fitted: FittedLabels = FittedLabels(all)
+        let fitted: FittedLabels = FittedLabels(all, masking: masking)
         for loss in fitted.losses + fitted.labels.compactMap(SettingLabel.complaint) {
             remark("in job \(active.pool.quoted), \(loss)", isLoss: true)
         }
@@ -198,7 +219,7 @@ struct TargetCollector {
     /// Stores a target. If several jobs have the same probe, the target that `ranks` first gets the name.
     private mutating func keep(_ target: Target, written address: String) {
         let key: Key = Key(
-            name: target.name, secretAddress: target.name.hasPrefix(address) || Redaction.text(address) == address ? nil : address)
+            name: target.name, secretAddress: target.name.hasPrefix(address) || rule.masking(address) == address ? nil : address)
         guard let other = targets.updateValue(target, forKey: key), other != target else { return }
         let (first, second) = Self.ranks(other, before: target) ? (other, target) : (target, other)
         targets[key] = first

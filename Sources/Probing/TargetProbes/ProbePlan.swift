@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import ProbeKinds
+import ProbeOptions
 public import ProbeRuntime
 
 /// How this node probes one target with its current modules.
@@ -22,7 +23,7 @@ struct ProbePlan {
             request = ProbeRequest(
                 address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,
                 connectAdvice: lacksLabel ? "the label __watch_timeout__ raises this limit" : nil,
-                isBuiltIn: target.builtInModule != nil, isScheduled: isScheduled, secrets: module.secrets
+                isBuiltIn: target.builtInModule != nil, isScheduled: isScheduled, secrets: module.secrets + target.keys.map(Secret.init)
             ) { module.kind.start($0) }
         case .failure(let unavailable):
             timing = TargetTiming(of: target, defaults: defaults)

@@ -110,7 +110,7 @@ struct GroupReader {
                 place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
             return
         }
-        if MaskedName(target.name) != nil {
+        if target.maskedName != nil {
             notes.warn(place, "\(text.quoted) has a secret, and gets a new name when the secret changes; name it with the label member")
         }
         if settings.probe.usesModuleFile, let error = WrittenTarget.error(in: text) {

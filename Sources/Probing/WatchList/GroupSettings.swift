@@ -1,5 +1,6 @@
 import Addresses
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
 
 /// A target group's labels, split into the published labels, the target's name and the probe's settings.
@@ -30,6 +31,12 @@ struct GroupSettings {
         var target: Target = try probe.target(text)
         target.name = member ?? text
         target.labels = labels
+        guard let member, Redaction.address(member) != Redaction.prose(member), target.nameRule == .address else { return target }
+        // `watch export` also writes generated names as `member`. Nobody has chosen to publish those.
+        let isGenerated: Bool = member.contains(Redaction.mask) || member.contains("#" + target.probedModule)
+        if !isGenerated, target.label(Target.unmaskedName.name) == nil, labels.count < PublishedLabels.maximumCount {
+            target.labels = (labels + [Target.unmaskedName]).sorted { $0.name < $1.name }
+        }
         return target
     }
 

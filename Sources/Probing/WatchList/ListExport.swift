@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Diagnostics
 
 /// A target file that reads back as the given targets.
 ///
@@ -7,26 +8,39 @@ public import ClusterHealth
 public struct ListExport: Sendable {
     /// The names of the targets that no file can describe exactly. Such targets come only from the API and from old stores.
     public private(set) var inexact: [String] = []
+    /// The name of a label whose mask would replace a secret of the former file, if there is one.
+    public private(set) var lostLabel: String?
+    /// The name of a label that is written with a mask, because neither the cluster nor the former file has its value.
+    public private(set) var maskedLabel: String?
     /// The groups, ordered by the name of each group's first target.
     private var groups: [(labels: [Target.Label], targets: [String])] = []
 
     /// Arranges the targets in groups with equal labels.
     ///
-    /// - Parameter modules: the modules of the node that will read the file. A built-in module that they shadow is written as
-    ///   `builtin:NAME`.
-    public init(_ targets: [Target], modules: ListModules) {
+    /// - Parameters:
+    ///   - modules: the modules of the node that will read the file. A built-in module that they shadow is written as `builtin:NAME`.
+    ///   - former: the file that the export replaces.
+    public init(_ targets: [Target], modules: ListModules, replacing former: ReplacedFile = ReplacedFile()) {
         // The key is bytes, because `String` equates canonically equivalent texts, whose digests differ.
         var positions: [[[UInt8]]: Int] = [:]
         for target in TargetList(targets).targets {
             let spelling: TargetSpelling = TargetSpelling(of: target, modules: modules)
             if !spelling.isExact { inexact.append(target.name) }
-            let key: [[UInt8]] = spelling.labels.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
+            let labels: [Target.Label] = spelling.labels.map {
+                Target.Label(name: $0.name, value: former.value(behind: $0, of: spelling.text) ?? $0.value)
+            }
+            let key: [[UInt8]] = labels.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
             if positions[key] == nil {
                 positions[key] = groups.count
-                groups.append((spelling.labels, []))
+                groups.append((labels, []))
             }
             groups[positions[key] ?? 0].targets.append(spelling.text)
         }
+        let all: [Target.Label] = groups.flatMap(\.labels)
+        lostLabel = former.firstLoss(among: all)?.name
+        // A masked name works as well as the full one.
+        let names: [String] = ["member", Dependencies.label]
+        maskedLabel = all.first { $0.check == nil && !names.contains($0.name) && $0.value.contains(Redaction.mask) }?.name
     }
 
     /// The file as YAML. A user can append a group to the text, so an empty list is written as a group without targets.

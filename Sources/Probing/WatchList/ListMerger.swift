@@ -140,7 +140,7 @@ struct ListMerger {
         addTargetsOfOtherOwners()
         let written: TargetList = known.count == firstEntries.targets.count ? firstEntries : TargetList(known.values.map(\.target))
         let list: TargetList = written.maskingSecrets() ?? written
-        let formerLists: [TargetList] = [firstEntries.maskingSecrets(), firstEntries].compactMap(\.self).filter { $0.digest != list.digest }
+        let formerLists: [TargetList] = firstEntries.formerLists.filter { $0.digest != list.digest }
         let size: Int = list.size
         if known.count > TargetList.maximumTargets {
             errors.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")

@@ -9,7 +9,7 @@ public enum SettingLabel {
     private static let prefix: String = "quorum_"
     private static let names: [String] =
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
-        + [Dependencies.label, OwnHolds.label] + Target.Check.allCases.map(\.rawValue)).sorted()
+        + [Dependencies.label, OwnHolds.label, Target.unmaskedName.name] + Target.Check.allCases.map(\.rawValue)).sorted()
 
     /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
     /// target without its check would look healthy.
@@ -65,6 +65,7 @@ public enum SettingLabel {
 
     private static func allowedInstead(of label: Target.Label) -> String? {
         if label.name == publication { return ["true", "false"].contains(label.value.lowercased()) ? nil : "true, false" }
+        if label.name == Target.unmaskedName.name { return ["true", "false"].contains(label.value) ? nil : "true, false" }
         if label.name == Target.probersLabel {
             return Target.proberNames(in: label.value) == nil ? #"names of voters, such as "a,b""# : nil
         }

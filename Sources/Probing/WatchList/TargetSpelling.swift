@@ -1,4 +1,5 @@
 import ClusterHealth
+import Diagnostics
 import DocumentFiles
 
 /// How to write one target in a target file: its entry under `targets`, and its group's labels.
@@ -12,7 +13,11 @@ struct TargetSpelling {
 
     private typealias Address = (text: String, labels: [Target.Label])
 
-    init(of target: Target, modules: ListModules) {
+    init(of stored: Target, modules: ListModules) {
+        var target: Target = stored
+        // A name that is only the masked address needs no label `member`, because the reader masks the address again.
+        let rules: [Redaction.Rule] = stored.labels.contains(Target.unmaskedName) ? [] : [.address, .former]
+        if rules.contains(where: { MaskedName(stored.address, rule: $0)?.text() == stored.name }) { target.name = stored.address }
         let isBuiltIn: Bool = target.hasBuiltInModule
         let context: ListContext = ListContext(modules: isBuiltIn ? modules : .allInFile, defaultModule: nil)
         let module: String = (isBuiltIn && !modules.isBuiltIn(target.probedModule) ? Target.builtInPrefix : "") + target.probedModule
@@ -21,7 +26,7 @@ struct TargetSpelling {
         let all: [TargetSpelling] = Self.addresses(of: target).flatMap { address in
             selectors.map { TargetSpelling(text: address.text, labels: $0 + address.labels + common) }
         }
-        if let exact = all.first(where: { $0.read(context) == target }) {
+        if let exact = all.first(where: { $0.read(context)?.withoutUnmaskedName == target.withoutUnmaskedName }) {
             self = exact
         } else {
             self = all.first { $0.read(context)?.address == target.address && $0.read(context)?.name == target.name } ?? all[all.count - 1]

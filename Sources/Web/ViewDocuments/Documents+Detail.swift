@@ -18,7 +18,7 @@ extension Documents {
         detail.planned = nextPlan(in: view) { $0.covers(target) }
         detail.hold = view.hold(of: status)
         if target.hasChecks {
-            detail.checks = status.published.checks.map { "\($0.name): \($0.value)" }
+            detail.checks = labels(of: status).filter { $0.check != nil }.map { "\($0.name): \($0.value)" }
             detail.hint =
                 view.targetSet.hasWaitingChecks
                 ? "Its checks take effect once the cluster has a leader." : explainer?.ignoredChecks(of: target)

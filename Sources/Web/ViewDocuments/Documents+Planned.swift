@@ -30,13 +30,15 @@ extension Documents {
             item.target = published
         case .labels(let labels):
             item.title = Self.title(of: labels)
-            item.labels = LabelsDocument(labels.map { ($0.name, $0.value.published) })
+            let titles: TargetTitles = reader.titles(of: view.targetSet)
+            item.labels = LabelsDocument(labels.map { ($0.name, titles.published($0.withMaskedCheck.value)) })
         }
         return item
     }
 
     /// Describes the targets that the labels select, such as `targets with env=prod, team=db`.
     package static func title(of labels: [Target.Label]) -> String {
-        labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\(Redaction.text($0.value))" }.joined(separator: ", ")
+        let shown: [String] = labels.map { "\($0.name)=\(Redaction.text($0.withMaskedCheck.value))" }
+        return shown.isEmpty ? "all targets" : "targets with " + shown.joined(separator: ", ")
     }
 }

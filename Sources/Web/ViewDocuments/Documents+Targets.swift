@@ -93,14 +93,13 @@ extension Documents {
         guard targetSet.hasHadTargets else { return nil }
         let titles: TargetTitles = reader.titles(of: targetSet)
         return targetSet.events.map { event in
-            // An old event can be from a list whose secrets were not masked.
-            let names: [String] = event.names.map(\.published)
+            let names: [String] = event.names.map(titles.published)
             var item: TargetEventDocument = TargetEventDocument(
                 event: event.kind.label, count: Int(event.count), names: names,
-                labels: LabelsDocument(event.labels.map { ($0.name, $0.value.published) }),
+                labels: LabelsDocument(event.labels.map { ($0.name, titles.published($0.withMaskedCheck.value)) }),
                 reason: event.problem?.label, at: timestamp(event.wallTime))
             if event.removed > 0 { item.removed = Int(event.removed) }
-            let titled: [String] = event.names.map { titles.title(of: $0).published }
+            let titled: [String] = event.names.map(titles.publishedTitle)
             if titled != names { item.titles = titled }
             let causes: [TargetEventDocument.Cause] = event.causes.map {
                 TargetEventDocument.Cause(reason: $0.reason, count: Int($0.count))
@@ -110,12 +109,14 @@ extension Documents {
         }
     }
 
+    func labels(of status: TargetStatus) -> [Target.Label] { revealsChecks ? status.target.labels : status.published.labels }
+
     func document(_ status: TargetStatus, _ view: ClusterHealthView, _ losses: [ProberLoss], _ dependents: [Int: [Int]]) -> TargetDocument {
         let target: Target = status.target
         let published: PublishedTarget = status.published
         let reason: String? = status.failure?.reason
         var item = TargetDocument(
-            name: published.name, address: published.address, probe: target.probe.label, labels: document(published.labels),
+            name: published.name, address: published.address, probe: target.probe.label, labels: document(labels(of: status)),
             state: status.state.asMemberState.label, isUp: status.isUp, since: status.since.map(timestamp), reason: reason,
             isFlapping: status.isFlapping,
             transitions: [

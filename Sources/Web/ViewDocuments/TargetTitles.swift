@@ -10,6 +10,10 @@ package struct TargetTitles: Sendable {
     var targets: [Target]
     /// The titles by target name, only for targets whose title differs from their name.
     private var byName: [String: String] = [:]
+    /// The names and labels that the targets publish, although they would be masked as an address.
+    private var unmasked: Set<String> = []
+    /// The targets' `keys`, except for those in their names.
+    private var keys: Set<String> = []
 
     private static let maximumSuggestions: Int = 5
 
@@ -29,12 +33,33 @@ package struct TargetTitles: Sendable {
             }
             for position in twins {
                 let target: Target = targets[position]
-                let name: String = Redaction.text(target.name)
+                let name: String = Redaction.prose(target.name)
                 let qualifier: String? = telling?(target) ?? target.chosenTitle.map { _ in name }
                 all[position] = qualifier.map { "\(plain[position]) (\($0))" } ?? name
             }
         }
         for (target, title) in zip(targets, all) where title != target.name { byName[target.name] = title }
+        for target in targets {
+            if Redaction.address(target.name) != target.name { unmasked.insert(target.name) }
+            for label in target.labels where label.check == nil && Redaction.address(label.value) != label.value {
+                unmasked.insert(label.value)
+            }
+            for key in target.keys where !target.name.contains(key) { keys.insert(key) }
+        }
+    }
+
+    /// A name or a label's value from an event or a plan, which can be from a list whose secrets were not masked. It is masked like an
+    /// address, unless a target publishes it now.
+    package func published(_ text: String) -> String {
+        MaskedName(text, rule: unmasked.contains(text) ? .label : .address)?.text() ?? text
+    }
+
+    /// The title of a name from an event or a plan.
+    package func publishedTitle(of name: String) -> String { byName[name] ?? published(name) }
+
+    /// The text of an event without the targets' keys, which an earlier version may have recorded.
+    package func masking(recorded text: String) -> String {
+        !keys.isEmpty && Redaction.keys(in: text, rule: .check).contains(where: keys.contains) ? Redaction.check(text) : text
     }
 
     /// The title of the named target, or the name itself if the target has been removed.
@@ -46,14 +71,18 @@ package struct TargetTitles: Sendable {
         if let exact = position(named: text) { return [exact] }
         // Also try the names with their secrets masked, because alerts and events link to them in that form.
         let masked: [Int] =
-            text.contains("=")
-            ? targets.indices.filter { [Redaction.text(targets[$0].name), targets[$0].name.published].contains(text) } : []
+            text.contains(Redaction.mask)
+            ? targets.indices.filter { [Redaction.prose(targets[$0].name), targets[$0].name.published].contains(text) } : []
         guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
+        // An address without its module still tells apart the targets that differ only in a secret, if their names do.
+        let starts: [String] = MaskedName(text).map { [$0.text() + "#", text + "#"] } ?? []
+        let probed: [Int] = starts.isEmpty ? [] : targets.indices.filter { starts.contains(where: targets[$0].name.hasPrefix) }
+        guard probed.isEmpty else { return probed }
         // Mask secrets before comparing addresses. Otherwise a client could guess the token in an address, and a match would confirm the
         // guess.
-        let wanted: Substring = Self.bare(Redaction.text(text))
+        let wanted: Substring = Self.bare(Redaction.address(text))
         let prefixes: [String] = ["#", "/#", "@"].map { String(wanted) + $0 }
         return targets.indices.filter { position in
             let name: Substring = Self.bare(targets[position].name)
@@ -69,8 +98,8 @@ package struct TargetTitles: Sendable {
     package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
         if let exact = position(named: text) { return [exact] }
         let meant: [Int] = positions(meantBy: text)
-        let masked: String = Redaction.text(text)
-        func fits(_ outage: Outage.Details) -> Bool { outage.page.map { Redaction.text($0.subject.name) == masked } ?? false }
+        let masked: String = Redaction.prose(text)
+        func fits(_ outage: Outage.Details) -> Bool { outage.page.map { Redaction.prose($0.subject.name) == masked } ?? false }
         let renamed: [Int] = OpenOutages(undecided: view).targets.filter {
             $0.details.page?.subject.name != targets[$0.position].name && fits($0.details)
         }.map(\.position)
@@ -84,7 +113,7 @@ package struct TargetTitles: Sendable {
         guard positions.count > 1 else { return nil }
         let shown: [String] = positions.map { all[$0] }.sorted().prefix(Self.maximumSuggestions).map { "\"\($0)\"" }
         let more: [String] = positions.count > shown.count ? ["\(positions.count - shown.count) more"] : []
-        return "\"\(Redaction.text(text))\" fits \(positions.count) targets; did you mean \((shown + more).joined(separator: " or "))?"
+        return "\"\(Redaction.address(text))\" fits \(positions.count) targets; did you mean \((shown + more).joined(separator: " or "))?"
     }
 
     /// Advice for a text that matches no target. It suggests titles that begin with the text or differ in one spot, or else `watch list`.
@@ -139,7 +168,7 @@ extension Target {
         if hasMaskedName, let mark = rest.lastIndex(of: "#"), rest[mark...].dropFirst().allSatisfy(\.isHexDigit) {
             rest = rest[..<mark]
         }
-        return Redaction.text(rest.isEmpty ? name : String(rest))
+        return Redaction.prose(rest.isEmpty ? name : String(rest))
     }
 
     private var hasMaskedName: Bool { publishedAddress != address && name.contains("xxxxx") }

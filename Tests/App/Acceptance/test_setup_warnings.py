@@ -109,6 +109,14 @@ def test_git_takes_what_ci_needs_or_init_says_so(own: Setup) -> None:
     assert "modules.yml is absent, although git does not ignore it" in check(own)[1]
 
 
+def test_git_would_take_a_key_in_an_address_but_a_link_is_no_secret(own: Setup) -> None:
+    url = "https://a.example/v3/9aa3d95b3bc440fa88ea12eaa4456161"
+    write(own, {"targets.yml": f"- targets: ['db:1']\n  labels: {{runbook: '{url}'}}\n"})
+    assert "git would take" not in own.update()
+    write(own, {"targets.yml": f"- targets: ['db:1']\n- targets: ['{url}']\n"})
+    assert "targets.yml, which has a secret in line 2" in own.update()
+
+
 @pytest.mark.parametrize(("keys", "warning"), [
     ('warnings: [{opsgenie_configs: [{api_key: "${KEY}"}]}]', r"setup.yml:\d+: a value looks like a variable"),
     ("heartbeat: https://hooks.example/$TOKEN", "looks like a variable"),

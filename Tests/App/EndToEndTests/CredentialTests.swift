@@ -37,14 +37,14 @@ extension EndToEnd {
             try await withCluster(of: 1) { cluster in
                 let (node, path, host) = (cluster.nodes[0], cluster.folder + "/targets.yml", "127.0.0.1:\(server.port)")
                 let url = "http://me:hunter@\(host)/"
-                let list = "- targets: ['http://\(host)/?token=hunter']\n  labels: {member: web, runbook: 'http://\(host)/?key=hunter'}"
+                let list = "- targets: ['http://\(host)/?token=hunter']\n  labels: {member: web, runbook: 'http://wiki/?api_key=hunter'}"
                 try list.write(toFile: path, atomically: true, encoding: .utf8)
                 try node.start(["--watch.file=\(path)", "--watch.interval=1s", "--log.level=debug"])
                 var shown = try await eventually("web down", within: .hangLimit) { () -> String? in
                     let text = (try? await node.request("/metrics"))?.text ?? ""
                     return text.contains("status 503") ? text : nil
                 }
-                #expect(shown.contains("?key=xxxxx"))
+                #expect(shown.contains("?api_key=xxxxx"))
                 #expect(try await node.command(["maintenance", "on", "web", "--for=1h", "--reason=see \(url)"]).status == 0)
                 let body = #"{"targets":[{"name":"x","address":"\#(url)","probe":"http","labels":{}}]}"#
                 let post = try NodeProcess(

@@ -82,6 +82,7 @@ import WireFormat
         var outages = OutageRound(holds: PageHolds())
         outages.restsOnProbes = restsOnProbes
         outages.appliesOwnHolds = !restsOnProbes
+        outages.masksPages = restsOnProbes
         outages.responded = [TargetID(1), TargetID(4)]
         outages.independent = [TargetID(2)]
         var round = Examples.round

@@ -15,6 +15,8 @@ struct OutageWorld {
     var restsOnProbes = true
     /// False for rounds as old stores have them.
     var appliesOwnHolds: Bool = true
+    /// False while a member runs version 2.0.
+    var masksPages = true
     /// Whether the probers confirm each state as soon as a page asks for that.
     var answers = true
     private var now: Int64 = 0
@@ -68,6 +70,7 @@ struct OutageWorld {
         round.outages = holds.map { OutageRound(holds: $0) }
         round.outages?.restsOnProbes = restsOnProbes
         round.outages?.appliesOwnHolds = appliesOwnHolds
+        round.outages?.masksPages = masksPages
         if answers {
             let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
             round.outages?.responded = asking.map { view.targetSet.rows[$0.position].id }

@@ -34,6 +34,34 @@ import Testing
         world.view.targetSet.maintenance(of: world.view.targetSet.lastID, at: ClusterTime(milliseconds: UInt64(world.time)))?.reason
     }
 
+    private func keyed(_ number: Int, team: String = "", host: String = "a") -> Target {
+        let address = "https://\(host)/v3/9aa3d95b3bc440fa88ea12eaa445616\(number)"
+        return Target(name: MaskedName(address + team)?.text() ?? "", address: address, probe: .http)
+    }
+
+    @Test(arguments: [([1], [2], true), ([1, 2], [2, 3], true), ([1], [2, 3], false), ([1, 2], [3], false), ([1], [1, 2], false)])
+    mutating func aReplacedTokenKeepsHistoryAndMaintenanceIfOneGoesAndOneComes(old: [Int], new: [Int], inherits: Bool) throws {
+        try apply(old.map { keyed($0) })
+        for row in world.view.targetSet.rows { maintain(row.id) }
+        world.pass(day)
+        try apply(new.map { keyed($0) })
+        #expect((world.totals() != UptimeTotals()) == inherits)
+        #expect((reason == "work") == inherits)
+    }
+
+    @Test mutating func fiftyTokensAreReplacedAtOnceEachForTwoTeams() throws {
+        let lists = [1, 2].map { number in (0..<100).map { keyed(number, team: $0 < 50 ? "" : "#shop", host: "h\($0 % 50)") } }
+        try apply(lists[0])
+        let (before, zero) = (world.view.targetSet, ClusterTime(milliseconds: 0))
+        let command = TargetSetCommand.apply(TargetList(lists[1]), at: "a")
+        let change = try #require(try before.change(for: command, members: nil, at: zero, wallTime: WallTime(milliseconds: 0)))
+        #expect(before.renames(in: change) == 100 && change.heirs.count == 100)
+        for heir in change.heirs {
+            let former = before.targets[try #require(before.position(of: heir.predecessor))]
+            #expect(MaskedName.outline(of: former.name) == MaskedName.outline(of: change.added[heir.index].name))
+        }
+    }
+
     @Test(arguments: [1, 30, 31] as [Int64]) mutating func aNameThatReturnsWithin30DaysGoesOn(days: Int64) throws {
         maintain(world.view.targetSet.lastID)
         try apply([])

@@ -49,6 +49,21 @@ import Testing
         #expect(withoutRules.targets == found.targets)
     }
 
+    @Test func aKeyInThePathIsMaskedOnceAllMembersKnowThat() throws {
+        let address = "https://a/v3/9aa3d95b3bc440fa88ea12eaa4456161"
+        let entries = [entry("box/probe?target=\(address)", labels: #","instance":"\#(address)","wiki":"https://w/?key=OPS""#)]
+        let former = try #require(read(entries) { $0.keepsFormerNames = true }.targets.first)
+        #expect(former.name == address + "#http_2xx" && former.labels.map(\.value) == [address, "web", "https://w/?key=xxxxx"])
+        let present = try #require(read(entries).targets.first)
+        #expect(present.name == MaskedName(former.name)?.text() && present.address == address)
+        #expect(present.labels.map(\.value) == ["https://a/v3/xxxxx", "web", "https://w/?key=OPS"])
+        let withoutModule = read(entries) { settings in
+            settings.modules = []
+            settings.remember(former)
+        }
+        #expect(withoutModule.targets == [present], "a renamed target still counts as imported")
+    }
+
     @Test func aProbeKeepsItsModuleHostnameTimingAndLabels() {
         let labels = [Target.Label(name: "exported_role", value: "db"), Target.Label(name: "job", value: "web")]
         var expected = Target(name: "https://a/?q=b c#http_2xx#h", address: "https://a/?q=b c", labels: labels)

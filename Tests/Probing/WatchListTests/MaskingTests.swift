@@ -56,4 +56,69 @@ import Testing
         let export = ListExport(targets, modules: .builtIn)
         #expect(try export.inexact.isEmpty && read(export.yaml).targets == targets)
     }
+
+    private let key = "9aa3d95b3bc440fa88ea12eaa4456161"
+    private var keyed: String { "https://rpc.example/v3/\(key)" }
+
+    private func loaded(_ text: String) throws -> LoadedTargets {
+        let folder = try ListFolder()
+        try folder.write(text, to: "a.yml")
+        return try WatchFiles(patterns: [folder.path("a.yml")]).read()
+    }
+
+    @Test func aKeyInThePathLeavesTheNameAndTheLabelsThatRepeatIt() throws {
+        let runbook = "https://docs.example/d/\(key)?key=OPS"
+        let reading = try loaded(
+            """
+            - {targets: ['\(keyed)'], labels: {runbook: '\(runbook)'}}
+            - {targets: ['\(keyed)1'], labels: {member: rpc, instance: '\(keyed)1', quorum_depends_on: '\(keyed)'}}
+            """)
+        let targets = reading.list.targets
+        let start = "https://rpc.example/v3/xxxxx#"
+        #expect(targets[0].name.hasPrefix(start) && targets[0].label("runbook") == runbook)
+        #expect(targets[1].label("instance")?.hasPrefix(start) == true && targets[1].parentName == targets[0].name)
+        #expect(reading.list.namesPublishingASecret.isEmpty && reading.list.maskingSecrets() == nil)
+        let former = try #require(reading.formerLists.first)
+        #expect(former.targets[0].label("runbook")?.contains("key=xxxxx#") == true && former.namesPublishingASecret == [keyed, "rpc"])
+    }
+
+    @Test func aMemberKeepsItsPathUnlessAnExportHasGeneratedIt() throws {
+        let kept = try loaded("- {targets: ['\(keyed)'], labels: {member: '\(keyed)'}}")
+        #expect(kept.list.targets.map(\.name) == [keyed] && kept.list.maskingSecrets() == nil && kept.list.namesPublishingASecret.isEmpty)
+        #expect(try kept.formerLists == loaded("- targets: ['\(keyed)']").formerLists)
+        #expect(try loaded(ListExport(kept.list.targets, modules: .builtIn).yaml).list == kept.list)
+        #expect(try read("- {targets: [db], labels: {member: prod/\(key)}}").targets.map(\.labels) == [[]])
+
+        let both = try loaded("- targets: ['\(keyed)?token=a']")
+        let formerName = try #require(both.formerLists.first).targets[0].name
+        #expect(try loaded("- {targets: ['\(keyed)?token=a'], labels: {member: '\(formerName)'}}").list == both.list)
+        for name in [formerName, keyed + "?token=a"] { #expect(MaintenancePlan.Subject.target(name).covers(both.list.targets[0])) }
+    }
+
+    @Test func aChildFindsItsParentWhicheverIsMaskedFirst() {
+        for (parent, label) in [(keyed, keyed.published), (keyed.published, keyed)] {
+            let child = Target(name: "child", address: "a:1", labels: [Target.Label(name: Dependencies.label, value: label)])
+            #expect(Dependencies([Target(name: parent, address: keyed), child]).parent(of: 1) == 0)
+        }
+    }
+
+    @Test func anExportKeepsTheFilesSecretsOrNamesTheLabelThatWouldLoseOne() throws {
+        let file = (0..<50).map { "- {targets: ['\(keyed)\($0)'], labels: {hook: 'https://a/?token=t\($0)x'}}\n" }.joined()
+        let list = try loaded(file).list
+        func export(over text: String, _ list: TargetList) -> ListExport {
+            ListExport(list.targets, modules: .builtIn, replacing: ReplacedFile(Array(text.utf8), isJSON: false))
+        }
+        let same = export(over: file, list)
+        #expect(same.lostLabel == nil && same.maskedLabel == nil && same.inexact.isEmpty)
+        #expect(try loaded(same.yaml).formerLists.last == loaded(file).formerLists.last, "each target has its own secret")
+        #expect(export(over: file.replacing("=t0x", with: "=new"), list).lostLabel == "hook")
+        #expect(export(over: file + "]", list).lostLabel == "hook")
+        let fresh = export(over: "[]", list)
+        #expect(fresh.lostLabel == nil && fresh.maskedLabel == "hook")
+        #expect(try loaded(fresh.yaml).list == list)
+
+        let link = "- {targets: [db], labels: {runbook: 'https://wiki/view?key=OPS'}}"
+        let stored = try #require(try loaded(link).formerLists.first)
+        #expect(export(over: link, stored).yaml.contains("?key=OPS"))
+    }
 }

@@ -6,7 +6,6 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import ViewDocuments
-import WatchList
 
 /// Serves the merged timeline.
 struct TimelineRoute: Sendable {
@@ -37,7 +36,7 @@ struct TimelineRoute: Sendable {
                 let meant: [Int] = titles.positions(meantBy: text, in: view)
                 if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
                 query.subject = meant.first.map { web.documents.reader.reading(of: view)[$0].name } ?? text
-                if meant.isEmpty { advice = "No target or node is called \"\(Redaction.text(text))\" now; \(titles.advice(for: text))" }
+                if meant.isEmpty { advice = "No target or node is called \"\(Redaction.address(text))\" now; \(titles.advice(for: text))" }
             }
         } catch {
             return try web.json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
@@ -46,11 +45,11 @@ struct TimelineRoute: Sendable {
         for node in pages.indices where !withResponses {
             for position in pages[node].page.events.indices { pages[node].page.events[position].response = nil }
         }
-        var document: TimelineDocument = Timeline(pages).document(isOfOneSubject: query.subject != nil) {
-            Redaction.text(titles.title(of: $0))
+        var document: TimelineDocument = Timeline(pages).document(isOfOneSubject: query.subject != nil, title: titles.publishedTitle)
+        for position in document.events.indices {
+            document.events[position].names = document.events[position].names.map(titles.published)
+            document.events[position].text = titles.masking(recorded: document.events[position].text)
         }
-        // An old event can be from a list whose secrets were not masked.
-        for position in document.events.indices { document.events[position].names = document.events[position].names.map(\.published) }
         if withResponses, !keepsResponses { document.note = "This node runs without --events.responses, so it keeps no new responses." }
         if query.names(in: view.targetSet)?.isEmpty == true { document.note = "No target has these labels now." }
         if let advice, document.events.allSatisfy({ $0.names.isEmpty }) { document.note = advice }

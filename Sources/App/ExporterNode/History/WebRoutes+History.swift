@@ -5,6 +5,7 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import ViewDocuments
+import WatchList
 
 extension WebRoutes {
     /// How long a request waits for the other probers.
@@ -37,7 +38,7 @@ extension WebRoutes {
             document = documents.detail(ofNode: id, row, view)
         } else {
             let message =
-                titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name)\"; "
+                titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name.published)\"; "
                 + titles.advice(for: name, members: view.rows.map { $1.name })
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }

@@ -1,5 +1,4 @@
 import ClusterHealth
-import Diagnostics
 import MetricsServer
 import NodeReplica
 import RaftCore
@@ -16,7 +15,7 @@ extension AdminRoutes {
     func beginMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let chosen: Maintained = try maintained(request)
         let wanted: (seconds: UInt64, reason: String) = try AdminRoutes.maintenance(
-            seconds: request.queryValue("for"), reason: request.queryValue("reason"))
+            seconds: request.queryValue("for"), reason: request.queryValue("reason"), in: driver.snapshot.view.targetSet)
         let view = driver.snapshot.view
         // Until this node has caught up, the cluster time in its view is out of date.
         guard driver.snapshot.caughtUp, let now = view.clusterTime else { throw HTTPError.notCaughtUp }
@@ -135,11 +134,15 @@ extension AdminRoutes {
     }
 
     /// Reads the length and the reason of a maintenance.
-    static func maintenance(seconds text: String?, reason: String?) throws(HTTPError) -> (seconds: UInt64, reason: String) {
+    ///
+    /// - Parameter targetSet: the targets whose keys are masked in the reason.
+    static func maintenance(
+        seconds text: String?, reason: String?, in targetSet: TargetSet = TargetSet()
+    ) throws(HTTPError) -> (seconds: UInt64, reason: String) {
         guard let text, let seconds = UInt64(text), (1...maximumMaintenanceSeconds).contains(seconds) else {
             throw HTTPError.badRequest("for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)")
         }
-        guard let reason = reason.map(Redaction.text)?.printable, reason.contains(where: { $0 != " " }) else {
+        guard let reason = reason.map(targetSet.masking(prose:))?.printable, reason.contains(where: { $0 != " " }) else {
             throw HTTPError.badRequest("reason: missing; say what is done to the member")
         }
         let limit = Membership.Maintenance.maximumReasonBytes

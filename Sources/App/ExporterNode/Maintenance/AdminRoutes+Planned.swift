@@ -11,7 +11,7 @@ extension AdminRoutes {
     /// Plans maintenance from `at`, an RFC 3339 time in UTC. Labels need not match a target yet.
     func planMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let wanted: (seconds: UInt64, reason: String) = try AdminRoutes.maintenance(
-            seconds: request.queryValue("for"), reason: request.queryValue("reason"))
+            seconds: request.queryValue("for"), reason: request.queryValue("reason"), in: driver.snapshot.view.targetSet)
         let now: Int64 = SystemClock.wall().milliseconds
         guard let start = request.queryValue("at").flatMap({ Timestamp($0) }),
             -60_000...StartTime.maximumDays * 86_400_000 ~= start.milliseconds - now

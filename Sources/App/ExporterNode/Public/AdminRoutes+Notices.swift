@@ -1,5 +1,4 @@
 import ClusterHealth
-import Diagnostics
 import MetricsServer
 import NodeReplica
 import StatusDocuments
@@ -35,7 +34,8 @@ extension AdminRoutes {
         let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
         let asked: String = request.queryValue("text") ?? ""
-        let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
+        let isWhole: Bool = driver.snapshot.view.targetSet.masking(prose: asked) == asked
+        let masked: String = isWhole ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
         let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
         return try respond(outcome, done: "the text is public now, at the top of the public page \(length)\(unseen)\(masked)")
     }
@@ -52,7 +52,8 @@ extension AdminRoutes {
 
     /// The validated text of the request's notice, on one line and with credentials masked.
     private func noticeText(_ request: WebRequest) throws(HTTPError) -> String {
-        let text: String = Redaction.text((request.queryValue("text") ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " "))
+        let line: String = (request.queryValue("text") ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        let text: String = driver.snapshot.view.targetSet.masking(prose: line)
         guard (1...Notice.maximumTextBytes).contains(text.utf8.count), !text.unicodeScalars.contains(where: \.isControl) else {
             throw HTTPError.badRequest("text: allowed are 1 to \(Notice.maximumTextBytes) bytes, without control characters")
         }

@@ -20,7 +20,7 @@ struct WebRoutes: Sendable {
     let driver: NodeDriver
     let facts: NodeFactsSource
     let renderer: ScrapeRenderer
-    let documents: Documents
+    var documents: Documents
     let telemetry: NodeTelemetry
     let telemetryPath: String
     /// The longest that a scrape waits for a leadership check, even if its own timeout allows more.

@@ -1,7 +1,6 @@
 import Alerting
 import AlertmanagerAPI
 import ClusterHealth
-import Diagnostics
 import MetricsServer
 import NodeReplica
 import RaftCore
@@ -157,7 +156,7 @@ extension AdminRoutes {
     }
 
     private func silenceText(_ name: String, _ given: String?) throws -> String {
-        let text: String = Redaction.text(given ?? "").printable
+        let text: String = driver.snapshot.view.targetSet.masking(prose: given ?? "").printable
         guard text.contains(where: { !$0.isWhitespace }), text.utf8.count <= Self.maximumSilenceTextBytes else {
             throw HTTPError.badRequest("\(name): give a text of 1 to \(Self.maximumSilenceTextBytes) bytes")
         }

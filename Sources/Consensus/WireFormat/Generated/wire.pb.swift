@@ -2212,6 +2212,8 @@ struct WireRosterChange: ProtobufMessage {
     private var _notices: WireNotices?
     var notices: WireNotices { get { _notices ?? WireNotices() } set { _notices = newValue } }
     var hasNotices: Bool { _notices != nil }
+    var heirs: [UInt32] = []
+    var predecessors: [UInt32] = []
     var unknownFields: [UInt8] = []
 
     struct Relabelled: ProtobufMessage {
@@ -2322,6 +2324,10 @@ struct WireRosterChange: ProtobufMessage {
             case 98: droppedSource = try reader.string()
             case 106: schedule = try reader.message(_schedule.take())
             case 114: notices = try reader.message(_notices.take())
+            case 120: heirs.append(try reader.uint32())
+            case 122: try reader.packed(&heirs) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 128: predecessors.append(try reader.uint32())
+            case 130: try reader.packed(&predecessors) { reader throws(MalformedProtobuf) in try reader.uint32() }
             default: return false
         }
         return true
@@ -2341,6 +2347,8 @@ struct WireRosterChange: ProtobufMessage {
         if let value = _droppedSource { writer.tag(98); writer.string(value) }
         if let value = _schedule { writer.tag(106); writer.message(value) }
         if let value = _notices { writer.tag(114); writer.message(value) }
+        if !heirs.isEmpty { writer.tag(122); writer.packed(heirs) { $0.uint32($1) } }
+        if !predecessors.isEmpty { writer.tag(130); writer.packed(predecessors) { $0.uint32($1) } }
     }
 }
 
@@ -3347,6 +3355,7 @@ struct WireOutageRound: ProtobufMessage {
     var answered: [UInt32] = []
     var independent: [UInt32] = []
     var appliesOwnHolds: Bool = false
+    var masksPages: Bool = false
     var unknownFields: [UInt8] = []
 
     struct Note: ProtobufMessage {
@@ -3383,6 +3392,7 @@ struct WireOutageRound: ProtobufMessage {
             case 56: independent.append(try reader.uint32())
             case 58: try reader.packed(&independent) { reader throws(MalformedProtobuf) in try reader.uint32() }
             case 64: appliesOwnHolds = try reader.bool()
+            case 72: masksPages = try reader.bool()
             default: return false
         }
         return true
@@ -3396,5 +3406,6 @@ struct WireOutageRound: ProtobufMessage {
         if !answered.isEmpty { writer.tag(50); writer.packed(answered) { $0.uint32($1) } }
         if !independent.isEmpty { writer.tag(58); writer.packed(independent) { $0.uint32($1) } }
         if appliesOwnHolds != false { writer.tag(64); writer.bool(appliesOwnHolds) }
+        if masksPages != false { writer.tag(72); writer.bool(masksPages) }
     }
 }

@@ -85,7 +85,7 @@ public struct SilenceSummary: Sendable {
     /// number of them.
     private static func shown(_ text: String) -> String {
         let start: String = String(String.UnicodeScalarView(text.unicodeScalars.prefix(20 * maximumCharacters)))
-        let line: String = Redaction.text(start.split(whereSeparator: \.isWhitespace).joined(separator: " "))
+        let line: String = Redaction.prose(start.split(whereSeparator: \.isWhitespace).joined(separator: " "))
         let kept: String = String(String.UnicodeScalarView(line.unicodeScalars.prefix(maximumCharacters)))
         return kept.printable + (kept == line ? "" : "…")
     }

@@ -19,9 +19,12 @@ extension TargetSet {
         if report.failure == nil {
             source.intervalMilliseconds = report.intervalMilliseconds
             let listed = list(report.listed, by: source, members, &change)
+            let missing: [TargetID] = report.missing.filter { position(of: $0).map { listed.position(of: $0) == nil } ?? false }
+            change.heirs = heirs(of: missing, among: change.added)
             unlist(report, except: listed, by: &source, wasStale: former?.isStale ?? false, at: time, &change)
             let excess = max(0, rows.count - change.removed.count + change.added.count - TargetList.maximumTargets)
             change.added.removeLast(excess)
+            change.heirs.removeAll { [count = change.added.count] in $0.index >= count }
             source.skipped = UInt32(clamping: Int(report.skipped) + excess)
         }
         guard source != former || change != TargetSetChange() else { return nil }
@@ -84,6 +87,7 @@ extension TargetSet {
         // Of several polls in quick succession, only the first increases `missedPolls`. Such polls happen when a node restarts, or takes
         // over from another node.
         let counts = source.countedAt.map { time.millisecondsSince($0) >= UInt64(source.intervalMilliseconds / 2) } ?? true
+        let continued: [TargetID] = change.heirs.map(\.predecessor).sorted()
         for id in report.missing + report.missingWithJob {
             guard let position = position(of: id), listed.position(of: position) == nil else { continue }
             var listing = rows[position].listing
@@ -99,6 +103,9 @@ extension TargetSet {
                 // The target's whole job is missing. Do not remove the target if this is the first poll after the source was stale, because
                 // the polled list may be incomplete.
                 isDue = !wasStale && time.millisecondsSince(since) >= TargetListing.missingJobMilliseconds
+            } else if continued.position(of: id) != nil {
+                // The target lives on under a new name. Its former name may have a secret, and its former secret may no longer work.
+                isDue = true
             } else if counts {
                 source.countedAt = time
                 listing.missedPolls &+= 1

@@ -53,6 +53,7 @@ extension ClusterHealthView {
         uptime?.forgetClosedPages(at: time)
         let due: OpenOutages? = takeDueOutages(outages, isForced: haveTargetsChanged || !outages.responded.isEmpty, at: time)
         var open: OpenOutages = due ?? OpenOutages(membersOf: self)
+        open.masksPages = outages.masksPages
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.targetSet?.change?.changesTargets == true { open.followEdit(of: targetSet, wall: round.wallTime) }
         let ownHolds: OwnHolds = outages.appliesOwnHolds ? targetSet.ownHolds : OwnHolds([])

@@ -9,6 +9,8 @@ public struct OpenOutages: Equatable, Sendable {
     public private(set) var members: NodeMap<Outage.Details> = NodeMap()
     /// Whether `targets` has only the outages that `PageSchedule` has found due. The history has the others.
     private var isPartial: Bool = false
+    /// The round's `OutageRound.masksPages`.
+    var masksPages: Bool = false
 
     public struct Item: Equatable, Sendable {
         /// The target's position in the target set.
@@ -72,6 +74,7 @@ public struct OpenOutages: Equatable, Sendable {
     ) -> [(position: Int, until: UInt64)] {
         guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
         let rule: PageRule = PageRule(holds: holds, restsOnProbes: restsOnProbes, time: time)
+        let masksPages: Bool = self.masksPages
         var deadlines: Deadlines = Deadlines(at: time)
         func decide(_ outage: inout Outage.Details, _ situation: PageRule.Situation, of subject: Target, since: () -> WallTime) {
             rule.decide(&outage, situation, &deadlines)
@@ -79,7 +82,7 @@ public struct OpenOutages: Equatable, Sendable {
             guard outage.page == nil else { return }
             let overdue: UInt64 = outage.isAssumed ? time.millisecondsSince(outage.heldSince) - rule.hold(of: outage, situation) : 0
             let dueAt: WallTime = WallTime(milliseconds: wall.milliseconds &- Int64(clamping: overdue))
-            outage.page = Outage.Page(of: subject, since: since(), dueAt: dueAt)
+            outage.page = Outage.Page(of: subject, since: since(), dueAt: dueAt, isMasked: masksPages)
             outage.isUnconfirmed = false
         }
         for (id, row) in view.rows {
@@ -143,12 +146,16 @@ public struct OpenOutages: Equatable, Sendable {
             let target: Target = targetSet.targets[targets[index].position]
             let former: Target = page.subject
             if taken.position(of: former.name) != nil { page.subject.name = target.name }
-            if target.routingLabels != former.routingLabels {
+            if !isRoutedAlike(target, former) {
                 page.subject.labels = (target.routingLabels + former.labels.filter(\.isSetting)).sorted { $0.name < $1.name }
             }
             if page.subject != former { page.dueAt = wall }
             targets[index].details.page = page
         }
+    }
+
+    private func isRoutedAlike(_ target: Target, _ paged: Target) -> Bool {
+        masksPages ? target.hasRoutingLabels(maskedFrom: paged) : target.routingLabels == paged.routingLabels
     }
 
     private func situation(
@@ -165,7 +172,7 @@ public struct OpenOutages: Equatable, Sendable {
         if let twin = item.details.twin.flatMap({ targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
             situation.doesTwinAlert =
                 targetSet.targets[twin].hasSameProbe(as: targetSet.targets[item.position])
-                && details(at: twin, in: view)?.page?.subject.routingLabels == targetSet.targets[item.position].routingLabels
+                && details(at: twin, in: view)?.page.map { isRoutedAlike(targetSet.targets[item.position], $0.subject) } == true
             // The schedule does not follow twins. A page that is due no longer depends on its twin.
             if item.details.page == nil { deadlines.expire() }
         }

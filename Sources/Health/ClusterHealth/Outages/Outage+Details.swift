@@ -1,3 +1,5 @@
+import Diagnostics
+
 extension Outage {
     /// What the status and the alerts need to know about an outage. Every output reads these details instead of deriving its own.
     ///
@@ -72,8 +74,14 @@ extension Outage {
         public let since: WallTime
         public internal(set) var dueAt: WallTime
 
-        public init(of target: Target, since: WallTime, dueAt: WallTime) {
-            subject = Target(name: target.name, address: target.address, labels: target.withoutChecks.labels)
+        /// The label `address`. Every version that may lead must make the same label of a page, or the page would be sent again. So the
+        /// present masks are applied when the page becomes due, and only the former ones here.
+        public var address: String { Redaction.Rule.former.masking(subject.address) }
+
+        /// - Parameter isMasked: see `OutageRound.masksPages`.
+        public init(of target: Target, since: WallTime, dueAt: WallTime, isMasked: Bool = false) {
+            let address: String = isMasked ? Redaction.address(target.address) : target.address
+            subject = Target(name: target.name, address: address, labels: target.withoutChecks.labels)
             self.since = since
             self.dueAt = dueAt
         }

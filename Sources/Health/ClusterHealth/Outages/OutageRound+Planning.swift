@@ -12,6 +12,7 @@ extension OutageRound {
     /// - Complexity: O(open outages × reports × log targets)
     public init(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
         self.init(holds: holds)
+        masksPages = view.member(below: FeatureLevel.presentNames) == nil
         guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }

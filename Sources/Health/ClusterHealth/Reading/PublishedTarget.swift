@@ -8,34 +8,30 @@ import Diagnostics
 public struct PublishedTarget: Equatable, Sendable {
     public let name: String
     public let address: String
-    /// All labels, sorted by name. The list's secrets were masked before it was stored, except for those in checks.
+    /// All labels, sorted by name. The checks are masked here, and the other labels were masked before the list was stored.
     public let labels: [Target.Label]
 
     public init(_ target: Target) {
         name = target.name
         address = target.publishedAddress
-        labels = target.labels
+        labels = target.hasChecks ? target.labels.map(\.withMaskedCheck) : target.labels
     }
 
     /// The labels for metrics and alerts, which leave out the checks.
     public var exportedLabels: [Target.Label] { labels.contains { $0.check != nil } ? labels.filter { $0.check == nil } : labels }
 
-    /// The checks, as the API shows them.
     public var checks: [Target.Label] { labels.filter { $0.check != nil } }
 
-    /// The checks, as a notification quotes them.
-    public var quotedChecks: [Target.Label] { checks.map { Target.Label(name: $0.name, value: Redaction.text($0.value)) } }
-
     /// The name for a link. It differs from `name` only in an old list, whose names were stored with their secrets.
-    public var linkedName: String { Redaction.text(name) }
+    public var linkedName: String { Redaction.prose(name) }
 
     /// The published value of a label, which is found as by `Target.label`.
     public func label(_ wanted: String) -> String? { Target(name: name, address: address, labels: labels).label(wanted) }
 }
 
 extension Target {
-    public var publishedAddress: String { Redaction.text(address) }
+    public var publishedAddress: String { Redaction.address(address) }
 
     /// The value of a label that is shown as text, such as `quorum_title`. Nil if the target lacks the label.
-    public func publishedSetting(_ name: String) -> String? { labels.first { $0.name == name }.map { Redaction.text($0.value) } }
+    public func publishedSetting(_ name: String) -> String? { labels.first { $0.name == name }.map { Redaction.label($0.value) } }
 }

@@ -17,9 +17,23 @@ public struct Dependencies: Equatable, Sendable {
     public init(_ targets: [Target]) {
         guard targets.contains(where: { $0.parentName != nil }) else { return }
         let byName: [Int] = targets.indices.sorted { targets[$0].name < targets[$1].name }
+        var byMaskedName: [(name: String, position: Int)]?
+        func masked(_ name: String) -> String { MaskedName(name)?.text() ?? name }
+        // A list and an import mask their names at different times. So a label may have a secret that its parent's name no longer has,
+        // or the other way round.
+        func find(masked name: String) -> Int? {
+            guard MaskedName.outline(of: name) != nil else { return nil }
+            let all: [(name: String, position: Int)] =
+                byMaskedName ?? byName.map { (name: masked(targets[$0].name), position: $0) }.sorted { $0.name < $1.name }
+            byMaskedName = all
+            return all.position(of: masked(name), by: \.name).map { all[$0].position }
+        }
         for (position, target) in targets.enumerated() {
-            parents.append(target.parentName.flatMap { name in byName.position(of: name) { targets[$0].name } }.map { byName[$0] })
-            if target.parentName != nil, parents[position] == nil { orphans.append(position) }
+            let parent: Int? = target.parentName.flatMap { name in
+                byName.position(of: name) { targets[$0].name }.map { byName[$0] } ?? find(masked: name)
+            }
+            parents.append(parent == position ? nil : parent)
+            if target.parentName != nil, parent == nil { orphans.append(position) }
         }
         depths = targets.map { _ in 0 }
         var isVisited: [Bool] = targets.map { _ in false }

@@ -1,4 +1,4 @@
-import Diagnostics
+public import Diagnostics
 import RaftCore
 
 /// The form in which a name or a label with a secret is published: the secret is masked, and a checksum is appended.
@@ -8,7 +8,8 @@ import RaftCore
 /// The checksum tells apart texts that differ only in the secret. Its usual 16 bits are too few to reveal the secret.
 public struct MaskedName: Sendable {
     private let masked: String
-    private let checksum: UInt64
+    /// Nil if an earlier masking has left its checksum in `suffix`.
+    private let checksum: UInt64?
     private let suffix: String
 
     /// The sizes of the checksum in bits. A longer one is used only if two targets would otherwise have the same name.
@@ -17,32 +18,54 @@ public struct MaskedName: Sendable {
     /// Returns nil if the address has no secret.
     ///
     /// - Parameter suffix: what follows the checksum, such as `#icmp`.
-    public init?(address: String, suffix: String = "") {
-        masked = Redaction.text(address)
+    public init?(address: String, suffix: String = "", rule: Redaction.Rule = .address) {
+        masked = rule.masking(address)
         guard masked != address else { return nil }
         var sum: WordChecksum = WordChecksum(purpose: 0x6d61_736b)
         sum.add(Array(address.utf8))
-        checksum = sum.value
+        // A name that `Redaction.Rule.former` has masked in part gets the same form as its address would get.
+        let hasChecksum: Bool =
+            rule != .former && address.contains(Redaction.mask) && Self.isChecksum(suffix.dropFirst().prefix { $0 != "#" })
+        checksum = hasChecksum ? nil : sum.value
         self.suffix = suffix
     }
 
     /// Masks a whole name, which may end with a suffix such as `#icmp`. Returns nil if the name has no secret.
-    public init?(_ name: String) {
-        guard Redaction.text(name) != name else { return nil }
+    public init?(_ name: String, rule: Redaction.Rule = .address) {
+        let whole: String = rule.masking(name)
+        guard whole != name else { return nil }
         let mark: String.Index = name.utf8.firstIndex(of: UInt8(ascii: "#")) ?? name.endIndex
         let address: String = String(name[..<mark])
         let suffix: String = String(name[mark...])
-        if Redaction.text(address) + suffix == Redaction.text(name) {
-            self.init(address: address, suffix: suffix)
+        if suffix.isEmpty || rule.masking(address) + suffix == whole {
+            self.init(address: address, suffix: suffix, rule: rule)
         } else {
-            self.init(address: name)
+            self.init(address: name, rule: rule)
         }
     }
 
-    public func text(bits: Int = 16) -> String { masked + "#" + String(checksum >> UInt64(64 - bits), radix: 16) + suffix }
+    public func text(bits: Int = 16) -> String { masked + end(bits: bits) }
 
-    /// Whether `published` is this masked text, with a checksum of any size.
+    /// Whether `published` is this text as some rule masks it, with a checksum of any size.
     public func matches(_ published: String) -> Bool {
-        published.utf8.starts(with: masked.utf8) && Self.widths.contains { text(bits: $0) == published }
+        // All rules agree up to the first mask.
+        let start: Substring.UTF8View = masked[..<(masked.utf8.firstRange(of: Redaction.mask.utf8)?.lowerBound ?? masked.endIndex)].utf8
+        guard published.utf8.starts(with: start) else { return false }
+        return Self.widths.lazy.map(end).contains { end in
+            published.hasSuffix(end) && Redaction.address(String(published.dropLast(end.count))) == Redaction.address(masked)
+        }
     }
+
+    /// What a name or a label has in common with its masked forms, and with the same text after its secret is replaced. Nil if it has
+    /// neither a secret nor a mask.
+    public static func outline(of text: String) -> String? {
+        var parts: [Substring] = Redaction.address(text).split(separator: "#", omittingEmptySubsequences: false)
+        guard let last = parts.lastIndex(where: { $0.contains(Redaction.mask) }) else { return nil }
+        if last + 1 < parts.count, isChecksum(parts[last + 1]) { parts.remove(at: last + 1) }
+        return parts.joined(separator: "#")
+    }
+
+    private func end(bits: Int) -> String { (checksum.map { "#" + String($0 >> UInt64(64 - bits), radix: 16) } ?? "") + suffix }
+
+    private static func isChecksum(_ text: Substring) -> Bool { (1...16).contains(text.count) && text.allSatisfy(\.isHexDigit) }
 }

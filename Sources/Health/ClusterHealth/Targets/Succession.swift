@@ -6,7 +6,8 @@ import RaftCore
 /// because a private address may lead to different machines from different probers.
 ///
 /// A new target starts with its twin's history and maintenance. The twin must still be in the target set when the new target is added, but
-/// may be removed by that same change. If one change replaces a target by one with a new name, their checks may differ.
+/// may be removed by that same change. If one change replaces a target by one with a new name, their checks may differ. So may the
+/// secrets in their addresses (`TargetSetChange.heirs`).
 struct Succession {
     /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []
@@ -45,17 +46,20 @@ extension TargetSet {
     /// How many targets `change` renames. To rename a target is to replace it by a twin (see `Succession`) with another name.
     public func renames(in change: TargetSetChange) -> Int {
         let names = change.added.map(\.name).sorted()
-        let gone = change.removed.compactMap(position(of:)).map { targets[$0] }
+        let continued: [TargetID] = change.heirs.map(\.predecessor).sorted()
+        let gone = change.removed.filter { continued.position(of: $0) == nil }.compactMap(position(of:)).map { targets[$0] }
         let formerNames = gone.map(\.name).sorted()
-        let new = ProbeIndex(change.added.filter { formerNames.position(of: $0.name) == nil }.map(\.withoutChecks))
+        let others: [Target] = change.added.indices.filter { change.heirs.position(of: $0, by: \.index) == nil }.map { change.added[$0] }
+        let new = ProbeIndex(others.filter { formerNames.position(of: $0.name) == nil }.map(\.withoutChecks))
         var left = new.groupSizes
-        return gone.count { target in
+        let twins: Int = gone.count { target in
             guard names.position(of: target.name) == nil, let group = new.group(of: target.withoutChecks), left[group] > 0 else {
                 return false
             }
             left[group] -= 1
             return true
         }
+        return twins + change.heirs.count
     }
 
     fileprivate func names(after change: TargetSetChange) -> [String] {
@@ -78,6 +82,7 @@ extension TargetSet {
             if chosen[group] == nil || isLeaving { chosen[group] = position }
         }
         var twins: [Int?] = change.added.map { added.group(of: $0).flatMap { chosen[$0] } }
+        for heir in change.heirs where twins.indices.contains(heir.index) { twins[heir.index] = position(of: heir.predecessor) }
         guard requiredLevel >= FeatureLevel.checks || hasWaitingChecks || change.added.contains(where: \.hasChecks) else { return twins }
         // Now find the renamed targets whose checks have changed too. Group the remaining targets as if they had no checks. A group counts
         // as a rename only if exactly one of its names is removed and exactly one is added.

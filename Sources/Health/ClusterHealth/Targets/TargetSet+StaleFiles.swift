@@ -16,7 +16,7 @@ extension TargetSet {
 
     /// How many targets of the active list are missing from `other`. A target whose name `other` only masks is not missing.
     public func countMissing(in other: TargetList) -> Int {
-        listedTargets.count { !other.contains($0.name) && MaskedName($0.name).map { other.contains($0.text()) } != true }
+        listedTargets.count { !other.contains($0.name) && $0.maskedName.map { other.contains($0.text()) } != true }
     }
 }
 

@@ -209,6 +209,7 @@ extension TargetSet {
         change.updated.sort { $0.id < $1.id }
         change.listings.sort { $0.target < $1.target }
         change.relabelled.sort { $0.target < $1.target }
+        change.heirs = heirs(of: change.removed, among: change.added)
         return change
     }
 }

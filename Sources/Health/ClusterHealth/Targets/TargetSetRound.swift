@@ -76,8 +76,22 @@ public struct TargetSetChange: Equatable, Sendable {
     public var schedule: MaintenanceSchedule?
     /// The new notices, or nil if they do not change.
     public var notices: Notices?
+    /// The added targets that continue another target although their probes may differ, in the order of `added`. A replica that ignores
+    /// them has less history, and fetches the history of another replica.
+    public var heirs: [Heir] = []
 
     var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
+
+    public struct Heir: Equatable, Sendable {
+        /// The new target's index in `added`.
+        public var index: Int
+        public var predecessor: TargetID
+
+        public init(index: Int, predecessor: TargetID) {
+            self.index = index
+            self.predecessor = predecessor
+        }
+    }
 
     public struct Updated: Equatable, Sendable {
         public var id: TargetID

@@ -10,6 +10,7 @@ extension ClusterHealthView {
         var change: TargetSetChange = TargetSetChange()
         change.added = added.map { targetSet.targets[$0] }
         change.removed = old.targetSet.rows.map(\.id).filter { targetSet.position(of: $0) == nil }
+        change.heirs = old.targetSet.heirs(of: change.removed, among: change.added)
         let succession: Succession = Succession(old.targetSet, change, at: clusterTime)
         return added.compactMap { position in
             guard let twin = succession.twin(of: UInt64(targetSet.rows[position].id.rawValue)) else { return nil }

@@ -22,7 +22,8 @@ public struct UptimeHistory: Equatable, Sendable {
     /// rounds while it was downgraded falls behind, and fetches another replica's history.
     ///
     /// A round with `OutageRound.restsOnProbes` counts twice. An old store may have applied such a round differently, and counted it only
-    /// once, so its replica falls behind too. `OutageRound.appliesOwnHolds` adds a third count for the same reason.
+    /// once, so its replica falls behind too. `OutageRound.appliesOwnHolds` and `OutageRound.masksPages` each add a count for the
+    /// same reason.
     private var detailedRounds: Int64 = 0
     /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []
@@ -213,7 +214,7 @@ public struct UptimeHistory: Equatable, Sendable {
     }
 
     mutating func take(_ round: OutageRound, at time: ClusterTime) {
-        let weight: Int64 = 1 + (round.restsOnProbes ? 1 : 0) + (round.appliesOwnHolds ? 1 : 0)
+        let weight: Int64 = 1 + (round.restsOnProbes ? 1 : 0) + (round.appliesOwnHolds ? 1 : 0) + (round.masksPages ? 1 : 0)
         keepsDetails = true
         detailedRounds = (detailedRounds + weight).packable
         for note in round.notes { targets.take(note) }

@@ -1,0 +1,108 @@
+import Diagnostics
+import Testing
+
+/// Which rule masks a secret that only its shape gives away.
+@Suite struct SecretShapeTests {
+    private static let key = "9aa3d95b3bc440fa88ea12eaa4456161"
+
+    @Test(arguments: [
+        ("https://rpc.example/v3/\(key)", "https://rpc.example/v3/xxxxx"),
+        ("https://api.example/bot1234:AAH-dqTcvCH1_vGWJxfSeofS/getMe", "https://api.example/xxxxx/getMe"),
+        ("https://hc.example/550e8400-e29b-41d4-a716-446655440000/start?a=1#icmp", "https://hc.example/xxxxx/start?a=1#icmp"),
+        ("https://a.b/?code=\(key)==&lang=de", "https://a.b/?code=xxxxx&lang=de"), ("https://a?\(key)", "https://a?xxxxx"),
+        ("https://a/?user[id]=\(key)", "https://a/?user[id]=xxxxx"), ("https://a/?authKey=short", "https://a/?authKey=xxxxx"),
+        ("https://a/#id=\(key)-http://b", "https://a/#id=xxxxx"),
+        ("https://a/#access_token=short", "https://a/#access_token=xxxxx"), ("https://a/?key=OPS", "https://a/?key=xxxxx"),
+    ])
+    func anAddressLosesItsSecret(address: String, masked: String) {
+        #expect(Redaction.address(address) == masked)
+        #expect(Redaction.address(String(address.dropFirst(8))) == String(masked.dropFirst(8)), "also without a scheme")
+        #expect(Redaction.text("GET \"\(address)\" failed") == "GET \"\(masked)\" failed")
+        #expect(Redaction.invalidValue(address) == masked)
+    }
+
+    @Test(arguments: [
+        "https://a/?code=de", "https://a/blog/2024-01-15-release-notes-for-version-2", "https://a/wiki/Release-Notes-2024-Q3-January",
+        "https://a/Backup_2024-01-15T10-30-00Z", "https://a/internationalizationandlocalization", "https://a/12345678901234567890123",
+        "https://\(key).example/health", "\(key):443", "https://a/My%20internationalizations", "https://a/#module#\(key).example",
+    ])
+    func wordsDatesAndHostsStay(address: String) { #expect(Redaction.address(address) == address && Redaction.text(address) == address) }
+
+    @Test func aLabelKeepsItsPathAndAHarmlessValue() {
+        let id = Self.key
+        for link in ["https://wiki/view?key=OPS", "https://wiki/?project_key=OPS", "https://docs/d/\(id)/edit", "https://docs/?id=\(id)"] {
+            #expect(Redaction.label(link) == link)
+        }
+        for query in ["key=\(id)", "code=\(id)", "token=a", "api_key=a", "authKey=a", "sig=a"] {
+            #expect(Redaction.label("https://a/?" + query).hasSuffix("=xxxxx"), "\(query)")
+        }
+    }
+
+    @Test func onlyACheckLosesASecretOutsideAURL() {
+        #expect(Redaction.check("body.key == '\(Self.key)'") == "body.key == 'xxxxx'")
+        #expect(Redaction.text("see https://a/\(Self.key), or \(Self.key).") == "see https://a/xxxxx, or \(Self.key).")
+        #expect(Redaction.invalidValue("/var/lib/\(Self.key)/a.yml") == "/var/lib/\(Self.key)/a.yml")
+        #expect(Redaction.keys(in: "https://\(Self.key)0/bot1:\(Self.key)1/", rule: .address) == [Self.key + "1"])
+    }
+
+    @Test func theFormerRuleKnowsOnlyItsNames() {
+        let address = "https://a/\(Self.key)?authKey=\(Self.key)&key="
+        #expect(Redaction.Rule.former.masking(address + "OPS#token=a") == address + "xxxxx#token=a")
+    }
+
+    private struct Dice {
+        var seed: UInt64
+
+        mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
+            seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return choices[Int(seed >> 33) % choices.count]
+        }
+
+        mutating func text(_ alphabet: String, _ count: Int) -> String {
+            let characters: [Character] = Array(alphabet)
+            return String((0..<count).map { _ -> Character in pick(characters) })
+        }
+
+        mutating func secret() -> String {
+            let hex = "0123456789abcdef"
+            let length: Int = pick(Array(17...40))
+            let uuid: String = [8, 4, 4, 4, 12].map { text(hex, $0) }.joined(separator: "-")
+            let all: [String] = [uuid, uuid.uppercased(), "a1" + text(hex, length + 1), "k7Q" + text("abcXYZ019-_", length)]
+            return pick(all)
+        }
+    }
+
+    @Test func aRandomSecretIsMaskedAndNothingElse() {
+        var dice = Dice(seed: 1)
+        let words = ["health", "v2", "2024-01-15", "Release-Notes", "status_page", "a%20b", "ä", "index.html"]
+        let places = [("/", ""), ("/", "/getMe"), ("/", "?a=1"), ("?id=", ""), ("?a=1&b=", "&c=2"), ("/?", "#icmp")]
+        for _ in 0..<1_000 {
+            let secret = dice.secret()
+            let start = [dice.pick(["http://a.example", "HTTPS://[::1]:8443", "wss://a"]), dice.pick(words)].joined(separator: "/")
+            let (before, after) = dice.pick(places)
+            let address = [start, before, dice.pick(["", "bot1:", "sk."]), secret, after].joined()
+            let masked = [start, before, "xxxxx", after].joined()
+            #expect(Redaction.address(address) == masked)
+            #expect(Redaction.text("at \(address): refused") == "at \(masked): refused")
+            #expect(Redaction.check("is '\(secret)'") == "is 'xxxxx'")
+            let harmless = [start, before, dice.pick(words), after].joined()
+            #expect(Redaction.address(harmless) == harmless)
+        }
+    }
+
+    @Test func anyTextIsMaskedOnceAndNeverLessThanBefore() {
+        var dice = Dice(seed: 2)
+        let marks = ["http://", "://", "/", "?", "&", ";", "#", "=", "@", ":", "%", "%2F", " ", "\"", "ä", "\u{301}"]
+        let pieces = marks + ["a", "key", "token=", "Z", Self.key]
+        for _ in 0..<3_000 {
+            let count: Int = dice.pick(Array(0...12))
+            let text: String = (0..<count).map { _ -> String in dice.pick(pieces) }.joined()
+            let address = Redaction.address(text)
+            // A masked value can take away the slash before an `@`, so that a user seems to appear.
+            #expect(Redaction.address(address) == address || text.utf8.contains(UInt8(ascii: "@")), "\(text)")
+            func left(_ rule: Redaction.Rule) -> Int { rule.masking(text).utf8.count { $0 == UInt8(ascii: "Z") } }
+            for rule in [Redaction.Rule.prose, .text, .address, .check] { #expect(left(rule) <= left(.former), "\(text)") }
+            #expect(left(.address) <= left(.label), "\(text)")
+        }
+    }
+}
