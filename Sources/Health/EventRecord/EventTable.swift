@@ -19,7 +19,7 @@ final class EventTable {
     enum Mark: String {
         /// The last log index whose events are recorded. See `ViewStory.toldThrough`.
         case told
-        /// The wall-clock time of the last write, and the time just after the clock last jumped.
+        /// The wall-clock time of the last write, and when the last day begins for which `RecordFile` distrusts a clock that has jumped.
         case written, jumped
         /// The time up to which events were deleted because of their age (`expired`), or for lack of space (`thinned`).
         case expired, thinned

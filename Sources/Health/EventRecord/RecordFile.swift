@@ -38,6 +38,8 @@ public struct RecordFile {
     /// leaves time to correct the clock.
     private static let jumpMilliseconds: Int64 = 3_600_000
     private static let distrustMilliseconds: Int64 = 86_400_000
+    /// After a jump of more than `distrustMilliseconds`, no events expire for this much longer, which makes seven days.
+    private static let furtherDistrustMilliseconds: Int64 = 6 * 86_400_000
     /// The time between checkpoints. If one bit of the write-ahead log flips, SQLite drops everything after it. With a write every 10 s,
     /// this interval limits such a loss to under a minute of events.
     private static let checkpointMilliseconds: Int64 = 45_000
@@ -125,7 +127,13 @@ public struct RecordFile {
     /// because the node may restart while its clock is still wrong.
     private mutating func trustsClock(_ now: Int64, _ table: EventTable) throws -> Bool {
         let before: Int64? = try lastTime ?? [table.value(of: .written), table.newestTime()].compactMap(\.self).min()
-        if let before, abs(now - before) > Self.jumpMilliseconds { try table.set(.jumped, to: now) }
+        let jump: Int64 = abs(now - (before ?? now))
+        if jump > Self.distrustMilliseconds {
+            try table.set(.jumped, to: now + Self.furtherDistrustMilliseconds)
+        } else if let before, jump > Self.jumpMilliseconds {
+            // A smaller jump, such as a night without power, does not use up a longer wait.
+            try table.set(.jumped, to: now + max(0, (try table.value(of: .jumped) ?? before) - before))
+        }
         lastTime = now
         return try table.value(of: .jumped).map { now - $0 >= Self.distrustMilliseconds } ?? true
     }

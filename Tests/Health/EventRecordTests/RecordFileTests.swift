@@ -94,14 +94,15 @@ final class RecordFileTests {
         #expect(file.page(EventQuery(), names: []).thinned != nil)
     }
 
-    @Test func `nothing expires for a day after a jump of the clock, also across a restart`() {
+    @Test func `nothing expires for seven running days after a jump of the clock, also across a restart`() {
         write([RecordedEvent(.command, "old", at: day)], now: day)
         for now in [41 * day, day + 20_000, 41 * day] { write([RecordedEvent(.node, "new", at: now)], now: now) }
         restart()
-        for hour in Int64(0)..<24 { write([], now: 41 * day + hour * 3_600_000) }
+        // The node is off for twelve hours, which do not count.
+        for hour in Int64(0)..<179 where !(30..<41).contains(hour) { write([], now: 41 * day + hour * 3_600_000) }
         #expect(events(of: nil).count == 4 && file.page(EventQuery(), names: nil).begins == day)
-        write([], now: 42 * day)
-        #expect(events(of: nil).count == 2 && file.page(EventQuery(), names: nil).begins == 12 * day)
+        for hour in Int64(179)...180 { write([], now: 41 * day + hour * 3_600_000) }
+        #expect(events(of: nil).count == 2 && file.page(EventQuery(), names: nil).begins == 18 * day + day / 2)
         restart()
         write([], now: 99 * day)
         #expect(events(of: nil).count == 2)
