@@ -35,12 +35,17 @@ struct HeartbeatTable: Equatable, Sendable {
         pending[peer] = entry
     }
 
-    mutating func responded(round: UInt64, by peer: NodeID, at now: MonotonicInstant, counters: inout ReplicaCounters) {
-        guard var entry = pending[peer] else { return }
+    /// - Returns: when the heartbeat was sent, or nil if it was not timed.
+    @discardableResult
+    mutating func responded(round: UInt64, by peer: NodeID, at now: MonotonicInstant, counters: inout ReplicaCounters) -> MonotonicInstant?
+    {
+        guard var entry = pending[peer] else { return nil }
         entry.pendingSince = nil
         if let sent = entry.inFlight.last(where: { $0.round == round }) { counters.heartbeatRoundTrip[peer] = now - sent.at }
+        let sentAt: MonotonicInstant? = entry.inFlight.first { $0.round == round }?.at
         entry.inFlight.removeAll { $0.round <= round }
         pending[peer] = entry
+        return sentAt
     }
 
     /// Forgets the heartbeats in flight when this node stops leading, so that they do not count as failures.

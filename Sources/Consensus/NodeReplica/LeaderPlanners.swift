@@ -50,8 +50,9 @@ struct LeaderPlanners: Equatable, Sendable {
     /// Whether the minimum time between two rounds has passed.
     func isSpaced(at now: MonotonicInstant) -> Bool { rounds.isSpaced(at: now) }
 
-    mutating func planMaintenance(_ view: ClusterHealthView, time: ClusterTime, at moment: Moment) -> MaintenancePlanner.Step? {
-        maintenance.plan(view, time: time, wall: moment.wall)
+    mutating func planMaintenance(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime, mayBegin: Bool) -> MaintenancePlanner.Step?
+    {
+        maintenance.plan(view, time: time, wall: wall, mayBegin: mayBegin)
     }
 
     mutating func planVerdicts(_ view: ClusterHealthView, time: ClusterTime, at moment: Moment) -> TargetSetRound? {

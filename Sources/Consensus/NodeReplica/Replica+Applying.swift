@@ -64,6 +64,7 @@ extension Replica {
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
         if round.targetSet != nil { planners?.judgeAgain(at: moment.monotonic) }
         if round.targetSet?.change != nil { targetsOrMembersChanged() }
+        if round.maintenanceDates != nil { planners?.targetsOrMembersChanged() }
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
         // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }

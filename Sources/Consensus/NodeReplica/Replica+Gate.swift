@@ -35,11 +35,13 @@ extension Replica {
         case .heartbeat(let heartbeat):
             heartbeats.sent(
                 round: heartbeat.round, to: outbound.to, at: now, interval: configuration.raft.heartbeatInterval, counters: &counters)
-            let health = HealthAttachment(digest: digests.agreed, history: historyMessage(for: outbound.to), tolerance: tolerance)
+            var health = HealthAttachment(digest: digests.agreed, history: historyMessage(for: outbound.to), tolerance: tolerance)
+            health.clock = wallClock.report(at: now, own: moment.wall)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
         case .heartbeatReply:
             var health = attachment(for: outbound)
             health.history = historyMessage(for: outbound.to)
+            health.clock = wallClock.report(at: now, own: moment.wall)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
             // After a large target report, ping the leader. The response shows that the report has arrived, and the next report waits for
             // that.

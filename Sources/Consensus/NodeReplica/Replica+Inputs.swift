@@ -5,11 +5,16 @@ extension Replica {
     mutating func received(_ message: Message, health: HealthAttachment?, from sender: NodeID) {
         contact(sender, roundTrip: nil)
         if case .heartbeatReply(let reply) = message.body, message.term == raft.currentTerm, raft.isLeader, isMember(sender) {
-            heartbeats.responded(round: reply.round, by: sender, at: now, counters: &counters)
+            let sentAt: MonotonicInstant? = heartbeats.responded(round: reply.round, by: sender, at: now, counters: &counters)
+            // A member of version 2.0 sends no clock, and supports its leader's.
+            wallClock.heard(health?.clock ?? ClockReport(own: moment.wall), from: sender, sentAt: sentAt, at: now)
             if let health { note(health, of: sender) }
         }
         raft.receive(message, from: sender, now: now)
-        if case .heartbeat = message.body, message.term == raft.currentTerm { told(health?.tolerance) }
+        if case .heartbeat = message.body, message.term == raft.currentTerm {
+            told(health?.tolerance)
+            wallClock.told(health?.clock, at: now, own: moment.wall)
+        }
         if let digest = health?.digest { take(digest, of: message, from: sender) }
         if let news = health?.history, message.term == raft.currentTerm, raft.isLeader ? isMember(sender) : raft.currentLeader == sender {
             history.received(news, from: sender, view, at: appliedIndex, now: now)
@@ -105,6 +110,13 @@ extension Replica {
     private var campaignSlot: Duration {
         let measured = (links.slowestRoundTrip + counters.syncDuration.upperBound(ofQuantile: 0.99)) * 4
         return min(max(.milliseconds(20), measured), configuration.raft.electionTimeout / 4)
+    }
+
+    mutating func woke(after duration: Duration) {
+        age.woke(after: duration, at: now)
+        wallClock.woke(after: duration)
+        // The round trips of the heartbeats in flight would leave out the suspension.
+        heartbeats.reset()
     }
 
     mutating func measured(_ sample: HealthSample) {

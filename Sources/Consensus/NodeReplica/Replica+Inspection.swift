@@ -10,6 +10,8 @@ extension Replica {
     /// The view, with all entries through the applied index.
     package var inspectedView: ClusterHealthView { view }
 
+    package var inspectedTime: AgreedTime? { wallClock.agreed }
+
     /// The last entry applied to the view.
     package var inspectedAppliedIndex: LogIndex { appliedIndex }
 

@@ -122,6 +122,7 @@ extension Replica {
             timeoutFactorThousandths: observer.timeoutFactorThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
             lastRoundAt: age.lastRoundAt)
         snapshot.tolerance = tolerance
+        snapshot.agreedTime = wallClock.agreed
         snapshot.observations = observer.contacts
         snapshot.waitingToHeal = observer.waitingToHeal
         snapshot.firstRoundOfTerm = age.firstRoundOfTerm

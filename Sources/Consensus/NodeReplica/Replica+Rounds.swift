@@ -31,6 +31,7 @@ extension Replica {
     private mutating func startLeading() {
         planners = LeaderPlanners(configuration, leadingSince: now, lastView: age.lastViewAt)
         age.startedLeading()
+        wallClock.startedLeading()
         digests.forgetOthers()
         stampAgain()
         if let report = reports.targetReport { observed(report) }
@@ -75,9 +76,10 @@ extension Replica {
     }
 
     /// Whether this leader may propose a round. No round may be in flight and the whole log must be applied, because a round is derived
-    /// from the current view.
+    /// from the current view. And the leader must have heard the clocks that date the round.
     var mayPlan: Bool {
         raft.isLeader && !age.hasRoundInFlight && appliedIndex == raft.lastLogIndex && appliedTerm == raft.currentTerm
+            && wallClock.hasHeardMajority(of: voters, leader: id)
     }
 
     /// Proposes a round when one is due.
@@ -85,12 +87,15 @@ extension Replica {
         let instant = now
         guard mayPlan, planners?.isSpaced(at: instant) ?? false else { return }
         planners?.note(HealthAttachment(report: observer.report(observer: id)), of: id, at: instant)
-        let time = clock.time(at: instant, wall: moment.wall)
+        wallClock.decide(voters: voters, leader: id, own: moment.wall, lastRound: view.wallTime, at: instant)
+        let agreed: Moment = agreedMoment
+        let time = clock.time(at: instant, wall: agreed.wall)
         // Handle planned maintenance before verdicts. Otherwise a view could show a target as down after its maintenance should have begun.
         let targetSet = planMaintenance(at: time).map { PlannedTargetSet(part: $0) } ?? (mayPlan ? planTargetSet(at: time) : nil)
         guard mayPlan else { return }
-        guard var round = planners?.planRound(view, with: targetSet, holds: configuration.holds, time: time, at: moment) else { return }
-        round.unwatched = age.timeWithoutView(after: view, at: moment)
+        guard var round = planners?.planRound(view, with: targetSet, holds: configuration.holds, time: time, at: agreed) else { return }
+        round.unwatched = age.timeWithoutView(after: view, at: agreed)
+        round.followWallTime(after: view, isGapMeasured: age.measuresGaps)
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         countElection(in: &round)

@@ -50,14 +50,15 @@ extension Replica {
             guard mayPlan else { return nil }
         }
         if !verdictsFirst, let verdicts = planners?.planVerdicts(view, time: time, at: moment) { return PlannedTargetSet(part: verdicts) }
-        return planners?.planUpkeep(view, at: moment).map { PlannedTargetSet(part: $0) }
+        return planners?.planUpkeep(view, at: agreedMoment).map { PlannedTargetSet(part: $0) }
     }
 
     /// Plans the part of the next round that begins or ends a planned maintenance of targets. A member's maintenance is proposed at once
     /// instead, as a membership change.
     mutating func planMaintenance(at time: ClusterTime) -> TargetSetRound? {
-        switch planners?.planMaintenance(view, time: time, at: moment) {
-        case .targetSet(let change): return view.targetSet.round(with: change, level: FeatureLevel.plans)
+        let wall: WallTime = agreedMoment.wall
+        switch planners?.planMaintenance(view, time: time, wall: wall, mayBegin: wallClock.agreed?.isGuess == false) {
+        case .targetSet(let change): return view.targetSet.round(with: change, level: change.schedule == nil ? 0 : FeatureLevel.plans)
         case .membership(let change):
             do {
                 _ = try raft.proposeMembership(change, now: now)
@@ -79,7 +80,7 @@ extension Replica {
         if case .poll(let report) = command, planners?.admits(report, view: view, at: moment) != true { return .unchanged(nil) }
         if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .unchanged(nil) }
         let request: TargetSetDraft.Request = TargetSetDraft.Request(
-            command: command, view: view, members: raft.membership, time: time, wall: moment.wall)
+            command: command, view: view, members: raft.membership, time: time, wall: agreedMoment.wall)
         guard isLong(command.list) else { return TargetSetDraft(request) }
         targetSetQueue.beginDrafting()
         effects.append(.run(Job(.draft(request))))

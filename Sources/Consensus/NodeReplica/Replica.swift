@@ -16,6 +16,7 @@ public struct Replica: Sendable {
     var appliedHolds: PageHolds?
     var observer: Observer
     var clock = ClusterClock()
+    var wallClock: MajorityClock = MajorityClock()
     var gate = WriteGate()
     var links = LinkTable()
     var heartbeats = HeartbeatTable()
@@ -126,7 +127,7 @@ public struct Replica: Sendable {
             targetSetQueue.abandon(ticket)
         case .snapshotEncoded(let snapshot): encoded(snapshot)
         case .finished(let outcome): finished(outcome)
-        case .slept(let duration): age.woke(after: duration, at: now)
+        case .slept(let duration): woke(after: duration)
         case .leaderAbandoned: raft.abandonLeader(now: now)
         case .heldBack: raft.holdBack()
         case .greeted(let peer, let floor, let voters): raft.greeted(by: peer, floor: floor, voters: voters, now: now)
@@ -136,6 +137,8 @@ public struct Replica: Sendable {
         return settle()
     }
 
+    /// `moment`, with the cluster's wall time in place of this machine's.
+    var agreedMoment: Moment { Moment(monotonic: now, wall: moment.wall(by: wallClock.agreed)) }
     var now: MonotonicInstant { moment.monotonic }
     var appliedIndex: LogIndex { applying.applied.index }
     var appliedTerm: Term { applying.applied.term }

@@ -10,6 +10,9 @@ public struct Moment: Equatable, Sendable {
         self.monotonic = monotonic
         self.wall = wall
     }
+
+    /// The cluster's wall time at this moment of the machine. While the cluster's time is unknown, it is the machine's own.
+    public func wall(by agreed: AgreedTime?) -> WallTime { agreed?.time(at: monotonic, own: wall) ?? wall }
 }
 
 /// What a node's transport and storage tell its replica.
@@ -185,6 +188,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var serveLimit: Duration?
     /// The failure tolerance as the leader sees it. Nil without a leader, and if the leader's version does not report it.
     public var tolerance: FailureTolerance?
+    /// The cluster's wall time. Nil until this process has heard it from a leader, or has led.
+    public var agreedTime: AgreedTime?
     /// Each prober's report about the targets. Empty unless this node leads.
     public var targetReports: [TargetReport] = []
     /// The entries applied since the previous published state, or since a leader's snapshot if that came later. Only

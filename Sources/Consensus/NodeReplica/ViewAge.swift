@@ -96,6 +96,9 @@ struct ViewAge: Sendable {
 
     var lastViewAt: MonotonicInstant? { lastView?.at }
 
+    /// Whether this process can measure the time since the last round on its monotonic clock.
+    var measuresGaps: Bool { lastView?.isReliable == true }
+
     /// The maximum age of a view that this node may serve as the leader.
     var serveLimit: Duration { pace.serveLimit(usual: usualServeLimit) }
 
@@ -105,10 +108,10 @@ struct ViewAge: Sendable {
     /// leader takes.
     ///
     /// If this process has seen a few rounds, it measures the gap on its monotonic clock, and adds any time for which the machine was
-    /// suspended. Right after a start, it can only compare its own wall clock with the wall time in the last round.
+    /// suspended. Right after a start, it can only compare the cluster's wall time with that of the last round.
     func timeWithoutView(after view: ClusterHealthView, at moment: Moment) -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
-        let known: LastView? = lastView?.isReliable == true ? lastView : nil
+        let known: LastView? = measuresGaps ? lastView : nil
         let elapsed: Duration? = known.map { moment.monotonic - $0.at + slept(since: $0.at) }
         let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(unwatchedAfter, pace.formerServeLimit(usual: usualServeLimit))

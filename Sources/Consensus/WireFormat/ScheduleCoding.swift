@@ -63,3 +63,32 @@ func readPlan(_ wire: WireMaintenancePlan, _ field: String) throws(WireFormatErr
     plan.chosen = wire.chosen
     return plan
 }
+
+func wireDates(_ dates: MaintenanceDates) -> WireMaintenanceDates {
+    var wire: WireMaintenanceDates = WireMaintenanceDates()
+    wire.deadlines = dates.deadlines.map { deadline in
+        var wire: WireMaintenanceDates.Deadline = WireMaintenanceDates.Deadline()
+        wire.maintenance = wireMaintenance(deadline.maintenance)
+        wire.wallMilliseconds = deadline.wall.milliseconds
+        wire.hasPassed = deadline.hasPassed
+        wire.targets = deadline.targets.map(\.rawValue)
+        wire.members = deadline.members.map(\.rawValue)
+        return wire
+    }
+    wire.expiredPlans = dates.expiredPlans.map(wirePlan)
+    if let time = dates.jumpedAt { wire.jumpedAtMilliseconds = time.milliseconds }
+    return wire
+}
+
+func readDates(_ wire: WireMaintenanceDates, _ field: String) throws(WireFormatError) -> MaintenanceDates {
+    try checkedCount(wire.expiredPlans.count, field + ".expired_plans", limit: MaintenanceSchedule.maximumPlans)
+    return MaintenanceDates(
+        deadlines: try wire.deadlines.map { deadline throws(WireFormatError) in
+            MaintenanceDates.Deadline(
+                maintenance: try readMaintenance(deadline.maintenance, field + ".deadlines.maintenance"),
+                wall: WallTime(milliseconds: deadline.wallMilliseconds), hasPassed: deadline.hasPassed,
+                targets: deadline.targets.map { TargetID($0) }, members: deadline.members.map { NodeID($0) })
+        },
+        expiredPlans: try wire.expiredPlans.map { plan throws(WireFormatError) in try readPlan(plan, field + ".expired_plans") },
+        jumpedAt: wire.hasJumpedAtMilliseconds ? try checkedTime(wire.jumpedAtMilliseconds, field + ".jumped_at_milliseconds") : nil)
+}

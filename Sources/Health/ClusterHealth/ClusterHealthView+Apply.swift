@@ -70,6 +70,7 @@ extension ClusterHealthView {
         wallTime = round.wallTime
         links = linksBetweenMembers(round.reports)
         if let gap = round.unwatched { remember(gap) }
+        if let dates = round.maintenanceDates { maintenanceDates = dates }
         handovers = max(handovers, round.handovers)
         unplannedElections = max(unplannedElections, round.unplannedElections)
         for (member, floor) in round.floors where rows.contains(member) { floors[member] = floor.raised(by: floors[member]) }

@@ -9,7 +9,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var rows: NodeMap<MemberRow>
     /// The cluster time of the last applied round, which never decreases. Nil before the first round.
     public internal(set) var clusterTime: ClusterTime?
-    /// The leader's wall-clock time when it proposed the last round. Nil before the first round.
+    /// The cluster's wall time when the leader proposed the last round. Nil before the first round.
     public internal(set) var wallTime: WallTime?
     /// The most recent transitions, oldest first, at most `maximumTransitions`.
     public internal(set) var transitions: [Transition]
@@ -29,6 +29,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var targetSet = TargetSet()
     /// The uptime history of members and targets. Nil before the first round.
     public internal(set) var uptime: UptimeHistory?
+    public internal(set) var maintenanceDates: MaintenanceDates = MaintenanceDates()
     var pageSchedule: PageSchedule = PageSchedule()
 
     /// How many transitions are kept.
@@ -59,7 +60,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,
         floors: NodeMap<StoreFloor> = NodeMap(), targetSet: TargetSet = TargetSet(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0,
-        unplannedElections: UInt64 = 0
+        unplannedElections: UInt64 = 0, maintenanceDates: MaintenanceDates = MaintenanceDates()
     ) {
         self.rows = rows
         self.clusterTime = clusterTime
@@ -73,6 +74,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         self.uptime = uptime
         self.handovers = handovers
         self.unplannedElections = unplannedElections
+        self.maintenanceDates = maintenanceDates
         if let membership {
             apply(membership)
         } else {

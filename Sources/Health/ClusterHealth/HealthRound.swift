@@ -7,7 +7,7 @@ public import RaftCore
 public struct HealthRound: Equatable, Sendable {
     /// The cluster time of the round; never below the previous round's.
     public var clusterTime: ClusterTime
-    /// The leader's wall clock at the proposal. The uptime history and the times in alerts use it, but verdicts do not.
+    /// The cluster's wall time at the proposal (`MajorityClock`). The uptime history and the times in alerts use it, but verdicts do not.
     public var wallTime: WallTime
     /// The version of the verdict rule that made the decisions.
     public var ruleVersion: UInt32
@@ -33,6 +33,9 @@ public struct HealthRound: Equatable, Sendable {
     public var outages: OutageRound?
     /// An uptime history as of the previous round. Only rounds in old stores have one.
     public var uptime: UptimeHistory?
+    public var clockChange: ClockChange?
+    /// The view's new `maintenanceDates`. Nil if they stay as they are.
+    public var maintenanceDates: MaintenanceDates?
 
     /// The state that one member has after the round.
     public struct Decision: Equatable, Sendable {

@@ -13,14 +13,13 @@ extension ClusterHealthView {
     }
 
     /// When a maintenance ends by the wall clock, to the second; nil before the first round.
-    ///
-    /// Cluster time stops while all nodes are down, so an outage of the whole cluster postpones the end.
     public func end(of maintenance: Membership.Maintenance) -> WallTime? {
         guard let clusterTime, let wallTime else { return nil }
         let (left, overflow) = maintenance.endMilliseconds.subtractingReportingOverflow(clusterTime.milliseconds)
         let wait = overflow ? 0 : Int64(clamping: left)
         let (end, isBeyond) = wallTime.milliseconds.addingReportingOverflow(wait)
+        let deadline: Int64 = maintenanceDates.deadline(of: maintenance)?.wall.milliseconds ?? .max
         // Round down to the second. The two clocks drift slightly, so the milliseconds would change with every round.
-        return isBeyond ? nil : WallTime(milliseconds: (end / 1_000) * 1_000)
+        return isBeyond ? nil : WallTime(milliseconds: (min(end, deadline) / 1_000) * 1_000)
     }
 }

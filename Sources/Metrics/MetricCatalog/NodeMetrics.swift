@@ -19,7 +19,7 @@ extension Catalog {
             .by("member", "address", "role") { $0.sortedMembers.map { ([$0.name, $0.address, $0.role.label], true) } }),
         .gauge(
             "quorum_round_timestamp_seconds",
-            help: "Wall time of the last health round that this node has applied, by the clock of the leader that proposed it",
+            help: "Wall time of the last health round that this node has applied, by the clocks of most voters",
             .value { $0.roundTime }),
         .gauge(
             "quorum_view_serving", help: "Whether this scrape includes the view, which requires a successful leadership check (ReadIndex)",

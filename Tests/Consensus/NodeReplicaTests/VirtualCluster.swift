@@ -14,6 +14,8 @@ struct VirtualCluster {
     var jobDelay = Duration.milliseconds(1)
     /// In milliseconds, on all nodes.
     var wallAhead: Int64 = 0
+    /// How many more milliseconds single nodes' wall clocks are ahead.
+    var clockErrors: NodeMap<Int64> = NodeMap()
     private(set) var transitions: [(node: NodeID, transition: ClusterHealthView.Transition)] = []
     private(set) var divergences: [String] = []
     private var queue: [Event] = []
@@ -79,14 +81,16 @@ struct VirtualCluster {
             observer: .standard, rounds: .standard, verdict: VerdictSettings())
     }
 
-    private var moment: Moment {
-        Moment(monotonic: now, wall: WallTime(milliseconds: 1_700_000_000_000 + wallAhead + now.nanoseconds / 1_000_000))
-    }
+    /// What the clocks without an error show.
+    var wall: Int64 { 1_700_000_000_000 + wallAhead + now.nanoseconds / 1_000_000 }
+
+    func moment(of id: NodeID) -> Moment { Moment(monotonic: now, wall: WallTime(milliseconds: wall + (clockErrors[id] ?? 0))) }
 
     // MARK: Life and death
 
     private mutating func boot(_ id: NodeID, number: UInt64) throws {
         let stored = nodes[id]?.stored ?? Stored()
+        let moment = moment(of: id)
         var replica = try Replica(
             id: id, configuration: try configuration(),
             recovered: stored.state, seed: id.rawValue * 1_000 + number, at: moment)
@@ -232,7 +236,7 @@ struct VirtualCluster {
     }
 
     private mutating func sample(_ id: NodeID) {
-        let sample = HealthSample(measuredAt: moment.wall, version: "test")
+        let sample = HealthSample(measuredAt: moment(of: id).wall, version: "test")
         input(.sample(sample), on: id)
         schedule(Event(at: now + VirtualCluster.sampleInterval, sequence: 0, node: id, boot: nodes[id]?.boot ?? BootID(0)))
     }
@@ -240,7 +244,7 @@ struct VirtualCluster {
     // MARK: Effects
 
     private mutating func perform(_ input: ReplicaInput, on id: NodeID) {
-        let moment = moment
+        let moment = moment(of: id)
         guard let effects = nodes[id]?.replica.handle(input, at: moment) else { return }
         carryOut(effects, on: id)
     }

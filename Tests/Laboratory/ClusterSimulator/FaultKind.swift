@@ -33,6 +33,8 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case maintenancePlanned, planBegun
     // How often a target got other probers; and in a settled cluster, a named prober died.
     case probersEdited, proberLost
+    // How many runs had a leader with a wrong clock, while such clocks were a minority.
+    case wrongClockLed
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }

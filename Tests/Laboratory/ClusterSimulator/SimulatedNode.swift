@@ -33,6 +33,8 @@ class SimulatedNode {
 
     var inspectedView: ClusterHealthView { ask { $0.inspectedView } }
 
+    var isTimeGuessed: Bool { ask { $0.inspectedTime?.isGuess ?? true } }
+
     var inspectedAppliedIndex: LogIndex { ask { $0.inspectedAppliedIndex } }
 
     var inspectedWindow: RaftNode.Window { ask { $0.inspectedWindow } }

@@ -59,7 +59,12 @@ struct VirtualClock {
 
     mutating func thawWall() { wallFrozenAt = nil }
 
-    private func unfrozenWall(at instant: Int64) -> Int64 { 1_700_000_000_000 + instant / 1_000_000 + wallOffset }
+    func isRight(at instant: Int64) -> Bool { wall(at: instant) == Self.trueWall(at: instant) }
+
+    /// What a right wall clock shows at a true instant.
+    static func trueWall(at instant: Int64) -> Int64 { 1_700_000_000_000 + instant / 1_000_000 }
+
+    private func unfrozenWall(at instant: Int64) -> Int64 { Self.trueWall(at: instant) + wallOffset }
 
     private mutating func moveAnchor(to instant: Int64) {
         anchorLocal = monotonic(at: instant)

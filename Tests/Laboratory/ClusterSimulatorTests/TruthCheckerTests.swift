@@ -189,8 +189,8 @@ import WireFormat
     /// A time without a view may continue under the next leader. The checker must not take it for a second one.
     @Test func aTimeWithoutAViewThatIsNotToldIsFound() throws {
         /// - Parameter goesOn: whether the round before told of such a time too.
-        func propose(after gap: Int64, tells told: Int64?, hasTrueClocks: Bool = true, goesOn: Bool = false) throws -> String? {
-            let checker = UnwatchedTruth(threshold: .milliseconds(1_000), tolerance: 0, hasTrueClocks: hasTrueClocks)
+        func propose(after gap: Int64, tells told: Int64?, hasTrueRates: Bool = true, goesOn: Bool = false) throws -> String? {
+            let checker = UnwatchedTruth(threshold: .milliseconds(1_000), tolerance: 0, hasTrueRates: hasTrueRates)
             var round = round(at: 1)
             round.unwatched = told.flatMap { Unwatched(from: WallTime(milliseconds: 0), to: WallTime(milliseconds: $0)) }
             let former = Unwatched(from: WallTime(milliseconds: 0), to: WallTime(milliseconds: 7))
@@ -207,7 +207,7 @@ import WireFormat
         #expect(try propose(after: 5_000, tells: 1_000) == "unwatched")
         #expect(try propose(after: 500, tells: 500) == "unwatched")
         #expect(try propose(after: 500, tells: 500, goesOn: true) == nil)
-        #expect(try propose(after: 500, tells: 500, hasTrueClocks: false) == nil)
+        #expect(try propose(after: 500, tells: 500, hasTrueRates: false) == nil)
     }
 
     @Test func aMemberThatIsDownForAnotherReasonIsFound() throws {

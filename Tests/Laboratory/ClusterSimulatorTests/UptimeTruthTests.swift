@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct UptimeTruthTests {
     @Test(arguments: [900, 1_000, 1_100] as [Int64]) func aHistoryThatIsNotTrueTimeIsFound(booked: Int64) {
-        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var checker = UptimeTruth(hasTrueRates: true, tolerance: 5_000)
         var view = ClusterHealthView()
         let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
@@ -25,7 +25,7 @@ import Testing
 
     /// The checker is told of a run of successes of 2 s, and the history gets the given one.
     @Test(arguments: [20, 21, 60] as [Int32]) func moreDowntimeTakenBackThanWasConfirmedIsFound(bookedTenths: Int32) {
-        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var checker = UptimeTruth(hasTrueRates: true, tolerance: 5_000)
         var view = ClusterHealthView()
         let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
@@ -52,7 +52,8 @@ import Testing
     }
 
     @Test func aClockThatIsSetBackAfterAMaintenanceShortensOnlyTheTimeOfTheRestart() throws {
-        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: false, tolerance: 5_000)
+        var checker = UptimeTruth(hasTrueRates: true, tolerance: 5_000)
+        checker.wallError = 600_000
         var view = ClusterHealthView()
         let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
@@ -78,7 +79,7 @@ import Testing
     }
 
     @Test func aNodeThatLeavesAndReturnsBetweenTwoRoundsKeepsItsStateUntilTheSecond() throws {
-        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var checker = UptimeTruth(hasTrueRates: true, tolerance: 5_000)
         var view = ClusterHealthView()
         let members = [1, 2].map { Membership.Member(id: NodeID($0), name: "m\($0)", role: .voter, address: "m\($0):1", webURL: "") }
         let both = Membership(clusterID: ClusterID(high: 1, low: 1), members: members)

@@ -1035,6 +1035,62 @@ struct WireMaintenanceSchedule: ProtobufMessage {
     }
 }
 
+struct WireMaintenanceDates: ProtobufMessage {
+    var deadlines: [WireMaintenanceDates.Deadline] = []
+    var expiredPlans: [WireMaintenancePlan] = []
+    private var _jumpedAtMilliseconds: UInt64?
+    var jumpedAtMilliseconds: UInt64 { get { _jumpedAtMilliseconds ?? 0 } set { _jumpedAtMilliseconds = newValue } }
+    var hasJumpedAtMilliseconds: Bool { _jumpedAtMilliseconds != nil }
+    var unknownFields: [UInt8] = []
+
+    struct Deadline: ProtobufMessage {
+        private var _maintenance: WireMembership.Maintenance?
+        var maintenance: WireMembership.Maintenance { get { _maintenance ?? WireMembership.Maintenance() } set { _maintenance = newValue } }
+        var hasMaintenance: Bool { _maintenance != nil }
+        var wallMilliseconds: Int64 = 0
+        var hasPassed: Bool = false
+        var targets: [UInt32] = []
+        var members: [UInt64] = []
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: maintenance = try reader.message(_maintenance.take())
+                case 16: wallMilliseconds = try reader.sint64()
+                case 24: hasPassed = try reader.bool()
+                case 32: targets.append(try reader.uint32())
+                case 34: try reader.packed(&targets) { reader throws(MalformedProtobuf) in try reader.uint32() }
+                case 41: members.append(try reader.fixed64())
+                case 42: try reader.packed(&members) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if let value = _maintenance { writer.tag(10); writer.message(value) }
+            if wallMilliseconds != 0 { writer.tag(16); writer.sint64(wallMilliseconds) }
+            if hasPassed != false { writer.tag(24); writer.bool(hasPassed) }
+            if !targets.isEmpty { writer.tag(34); writer.packed(targets) { $0.uint32($1) } }
+            if !members.isEmpty { writer.tag(42); writer.packed(members) { $0.fixed64($1) } }
+        }
+    }
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 10: deadlines.append(try reader.message())
+            case 18: expiredPlans.append(try reader.message())
+            case 24: jumpedAtMilliseconds = try reader.uint64()
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        for value in deadlines { writer.tag(10); writer.message(value) }
+        for value in expiredPlans { writer.tag(18); writer.message(value) }
+        if let value = _jumpedAtMilliseconds { writer.tag(24); writer.uint64(value) }
+    }
+}
+
 struct WireNotices: ProtobufMessage {
     var notices: [WireNotices.Notice] = []
     var lastID: UInt32 = 0
@@ -2001,6 +2057,10 @@ struct WireHealthRound: ProtobufMessage {
     private var _outages: WireOutageRound?
     var outages: WireOutageRound { get { _outages ?? WireOutageRound() } set { _outages = newValue } }
     var hasOutages: Bool { _outages != nil }
+    var clockChange: UInt32 = 0
+    private var _maintenanceDates: WireMaintenanceDates?
+    var maintenanceDates: WireMaintenanceDates { get { _maintenanceDates ?? WireMaintenanceDates() } set { _maintenanceDates = newValue } }
+    var hasMaintenanceDates: Bool { _maintenanceDates != nil }
     var uptime: [UInt8] = []
     var handovers: UInt64 = 0
     var unknownFields: [UInt8] = []
@@ -2065,6 +2125,8 @@ struct WireHealthRound: ProtobufMessage {
             case 82: roster = try reader.message(_roster.take())
             case 88: unplannedElections = try reader.uint64()
             case 98: outages = try reader.message(_outages.take())
+            case 104: clockChange = try reader.uint32()
+            case 114: maintenanceDates = try reader.message(_maintenanceDates.take())
             case 322: uptime = try reader.bytes()
             case 328: handovers = try reader.uint64()
             default: return false
@@ -2084,6 +2146,8 @@ struct WireHealthRound: ProtobufMessage {
         if let value = _roster { writer.tag(82); writer.message(value) }
         if unplannedElections != 0 { writer.tag(88); writer.uint64(unplannedElections) }
         if let value = _outages { writer.tag(98); writer.message(value) }
+        if clockChange != 0 { writer.tag(104); writer.uint32(clockChange) }
+        if let value = _maintenanceDates { writer.tag(114); writer.message(value) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if handovers != 0 { writer.tag(328); writer.uint64(handovers) }
     }
@@ -2742,6 +2806,9 @@ struct WireHealthAttachment: ProtobufMessage {
     private var _uploader: UInt64?
     var uploader: UInt64 { get { _uploader ?? 0 } set { _uploader = newValue } }
     var hasUploader: Bool { _uploader != nil }
+    private var _clock: WireClockReport?
+    var clock: WireClockReport { get { _clock ?? WireClockReport() } set { _clock = newValue } }
+    var hasClock: Bool { _clock != nil }
     private var _history: WireHistoryMessage?
     var history: WireHistoryMessage { get { _history ?? WireHistoryMessage() } set { _history = newValue } }
     var hasHistory: Bool { _history != nil }
@@ -2757,6 +2824,7 @@ struct WireHealthAttachment: ProtobufMessage {
             case 26: digest = try reader.message(_digest.take())
             case 34: targets = try reader.message(_targets.take())
             case 41: uploader = try reader.fixed64()
+            case 50: clock = try reader.message(_clock.take())
             case 330: history = try reader.message(_history.take())
             case 338: tolerance = try reader.message(_tolerance.take())
             default: return false
@@ -2769,8 +2837,33 @@ struct WireHealthAttachment: ProtobufMessage {
         if let value = _digest { writer.tag(26); writer.message(value) }
         if let value = _targets { writer.tag(34); writer.message(value) }
         if let value = _uploader { writer.tag(41); writer.fixed64(value) }
+        if let value = _clock { writer.tag(50); writer.message(value) }
         if let value = _history { writer.tag(330); writer.message(value) }
         if let value = _tolerance { writer.tag(338); writer.message(value) }
+    }
+}
+
+struct WireClockReport: ProtobufMessage {
+    var ownMilliseconds: Int64 = 0
+    private var _agreedMilliseconds: Int64?
+    var agreedMilliseconds: Int64 { get { _agreedMilliseconds ?? 0 } set { _agreedMilliseconds = newValue } }
+    var hasAgreedMilliseconds: Bool { _agreedMilliseconds != nil }
+    var isGuess: Bool = false
+    var unknownFields: [UInt8] = []
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 8: ownMilliseconds = try reader.sint64()
+            case 16: agreedMilliseconds = try reader.sint64()
+            case 24: isGuess = try reader.bool()
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        if ownMilliseconds != 0 { writer.tag(8); writer.sint64(ownMilliseconds) }
+        if let value = _agreedMilliseconds { writer.tag(16); writer.sint64(value) }
+        if isGuess != false { writer.tag(24); writer.bool(isGuess) }
     }
 }
 
@@ -2955,6 +3048,10 @@ struct WireViewSnapshot: ProtobufMessage {
     var roster: WireRoster { get { _roster ?? WireRoster() } set { _roster = newValue } }
     var hasRoster: Bool { _roster != nil }
     var unplannedElections: UInt64 = 0
+    var uncertainGaps: [UInt8] = []
+    private var _maintenanceDates: WireMaintenanceDates?
+    var maintenanceDates: WireMaintenanceDates { get { _maintenanceDates ?? WireMaintenanceDates() } set { _maintenanceDates = newValue } }
+    var hasMaintenanceDates: Bool { _maintenanceDates != nil }
     var uptime: [UInt8] = []
     var departedUptime: [UInt8] = []
     var handovers: UInt64 = 0
@@ -3065,6 +3162,8 @@ struct WireViewSnapshot: ProtobufMessage {
             case 74: floors.append(try reader.message())
             case 82: roster = try reader.message(_roster.take())
             case 88: unplannedElections = try reader.uint64()
+            case 98: uncertainGaps = try reader.bytes()
+            case 114: maintenanceDates = try reader.message(_maintenanceDates.take())
             case 322: uptime = try reader.bytes()
             case 330: departedUptime = try reader.bytes()
             case 336: handovers = try reader.uint64()
@@ -3085,6 +3184,8 @@ struct WireViewSnapshot: ProtobufMessage {
         for value in floors { writer.tag(74); writer.message(value) }
         if let value = _roster { writer.tag(82); writer.message(value) }
         if unplannedElections != 0 { writer.tag(88); writer.uint64(unplannedElections) }
+        if !uncertainGaps.isEmpty { writer.tag(98); writer.bytes(uncertainGaps) }
+        if let value = _maintenanceDates { writer.tag(114); writer.message(value) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if !departedUptime.isEmpty { writer.tag(330); writer.bytes(departedUptime) }
         if handovers != 0 { writer.tag(336); writer.uint64(handovers) }

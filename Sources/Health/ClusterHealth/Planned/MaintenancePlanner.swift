@@ -1,6 +1,6 @@
 public import RaftCore
 
-/// Runs on the leader, and begins and ends planned maintenance by the leader's wall clock.
+/// Runs on the leader, and begins and ends planned maintenance by the cluster's wall time.
 ///
 /// The planner never replaces a maintenance that an operator has set directly. Any other member or target gets its maintenance from the
 /// running plan that covers it and ends last. Every decision follows from the view, so a new leader simply continues. The planner examines
@@ -22,37 +22,46 @@ public struct MaintenancePlanner: Equatable, Sendable {
         let wall: WallTime
         let milliseconds: UInt64
         let distance: Int64
+        let mayBegin: Bool
     }
 
     public init() {}
 
-    /// Call this when the targets, their maintenance, the schedule or the members have changed.
+    /// Call this when the targets, their maintenance, the schedule, the `MaintenanceDates` or the members have changed.
     public mutating func viewChanged() { rest = nil }
 
-    /// - Parameter view: the view, with every entry of the log applied.
+    /// - Parameters:
+    ///   - view: the view, with every entry of the log applied.
+    ///   - mayBegin: false while `wall` is only a guess. Running plans still end then, because a needless page is better than a lost one.
     /// - Returns: nil if the view already matches the plans.
-    public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
+    public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime, mayBegin: Bool = true) -> Step? {
         let schedule: MaintenanceSchedule = view.targetSet.schedule
-        guard !schedule.plans.isEmpty || !schedule.exemptions.isEmpty else { return nil }
+        guard !schedule.plans.isEmpty || !schedule.exemptions.isEmpty || view.maintenanceDates != MaintenanceDates() else { return nil }
         let distance: Int64 = wall.milliseconds &- Int64(truncatingIfNeeded: time.milliseconds)
         let slack: UInt64 = (MaintenancePlan.marginMilliseconds - MaintenancePlan.toleranceMilliseconds) / 2
-        if let rest, wall < rest.wall, time.milliseconds < rest.milliseconds, (distance &- rest.distance).magnitude < slack { return nil }
+        if let rest, rest.mayBegin == mayBegin, (distance &- rest.distance).magnitude < slack {
+            guard wall >= rest.wall || time.milliseconds >= rest.milliseconds else { return nil }
+        }
         rest = nil
-        if let step = Self.step(view, time: time, wall: wall) { return step }
-        let times: [WallTime] = schedule.plans.map { $0.given == nil ? $0.start : $0.end }
+        if let step = Self.step(view, time: time, wall: wall, mayBegin: mayBegin) { return step }
+        if let step = view.maintenanceDates.step(in: view, time: time, wall: wall) { return step }
+        let times: [WallTime] = schedule.plans.map { $0.given == nil && mayBegin ? $0.start : $0.end }
         let all: [Membership.Maintenance?] =
             view.targetSet.maintained.map(\.maintenance) + (view.membership?.members ?? []).map(\.maintenance)
         let expiry: UInt64? = all.compactMap { $0?.endMilliseconds }.filter { $0 > time.milliseconds }.min()
-        rest = Rest(wall: times.min() ?? wall, milliseconds: expiry ?? .max, distance: distance)
+        rest = Rest(wall: times.min() ?? WallTime(milliseconds: .max), milliseconds: expiry ?? .max, distance: distance, mayBegin: mayBegin)
         return nil
     }
 
-    private static func step(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
+    private static func step(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime, mayBegin: Bool) -> Step? {
         let targetSet: TargetSet = view.targetSet
         let members: [Membership.Member] = view.membership?.members ?? []
         let given: [Membership.Maintenance] = targetSet.schedule.plans.compactMap(\.given)
         var after: MaintenanceSchedule = targetSet.schedule
-        after.plans = after.plans.compactMap { advance($0, in: view, time: time, wall: wall) }
+        after.plans = after.plans.compactMap { plan in
+            let keepsWaiting: Bool = !mayBegin && plan.given == nil && max(wall, plan.start) < plan.end
+            return keepsWaiting ? plan : advance(plan, in: view, time: time, wall: wall)
+        }
         let running: [MaintenancePlan] = after.plans.filter { $0.given != nil }.sorted { $0.end > $1.end }
         after.exemptions.removeAll { exemption in !running.contains { $0.start <= exemption.start } }
 

@@ -52,6 +52,11 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(others + [plan])
     }
 
+    /// The schedule with as many of the operators' `expired` plans as it has room for.
+    func restoring(_ expired: [MaintenancePlan]) -> MaintenanceSchedule {
+        with(plans + expired.prefix(max(0, Self.maximumPlans - plans.count { !$0.isRecurring })))
+    }
+
     /// The schedule without the operator's plans in `cancelled`. If a plan has begun since the caller saw it as waiting, that plan stays.
     func cancelling(_ cancelled: [MaintenancePlan]) throws(TargetSetRefusal) -> MaintenanceSchedule {
         let left: MaintenanceSchedule = withdrawing { plan in

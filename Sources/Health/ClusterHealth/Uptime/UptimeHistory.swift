@@ -8,13 +8,15 @@ import RaftCore
 /// the history from another replica. No verdict and no digest depends on the history.
 ///
 /// A wall clock that jumps by more than 5 s changes dates, but not durations. A suspension of all machines counts as no data, if the kernel
-/// reports it. If all nodes were down and the new leader boots with its clock in the past, the length of that gap is not recorded. If the
+/// reports it. If all nodes were down, only the wall clocks can measure that gap, so a later jump corrects it (`UncertainGaps`). If the
 /// data has more than 512 gaps, the gaps that are closest together are merged, and their total length stays exact.
 public struct UptimeHistory: Equatable, Sendable {
     public internal(set) var targets = UptimeLedger()
     public internal(set) var nodes = UptimeLedger()
     /// The cluster time of the round that installed this history.
     public internal(set) var installedAt = ClusterTime(milliseconds: 0)
+    private var uncertainGaps: UncertainGaps = UncertainGaps()
+    /// Takes the place of `uncertainGaps` after a round without a `ClockChange`, as in old stores.
     private var restart: Restart?
     /// Whether open outages have their `Outage.Details`.
     var keepsDetails: Bool = false
@@ -47,8 +49,8 @@ public struct UptimeHistory: Equatable, Sendable {
 
     public init() {}
 
-    /// - Returns: nil unless the arguments are valid results of `encoded`, `encodedDeparted` and `encodedDetails`.
-    public init?(encoded: [UInt8], departed: [UInt8] = [], details: [UInt8] = []) {
+    /// - Returns: nil unless the arguments are valid results of `encoded`, `encodedDeparted`, `encodedDetails` and `encodedGaps`.
+    public init?(encoded: [UInt8], departed: [UInt8] = [], details: [UInt8] = [], gaps: [UInt8] = []) {
         var reader = PackedReader(encoded)
         guard reader.number() == UptimeHistory.format else { return nil }
         installedAt = ClusterTime(milliseconds: reader.word())
@@ -63,6 +65,11 @@ public struct UptimeHistory: Equatable, Sendable {
             reader = PackedReader(departed)
             nodes.departed = DepartedTracks(from: &reader, now: nodes.timeline.now)
             targets.departed = DepartedTracks(from: &reader, now: targets.timeline.now)
+            guard reader.isAtEnd, !reader.isDamaged else { return nil }
+        }
+        if !gaps.isEmpty {
+            reader = PackedReader(gaps)
+            uncertainGaps = UncertainGaps(from: &reader)
             guard reader.isAtEnd, !reader.isDamaged else { return nil }
         }
         guard !details.isEmpty else { return }
@@ -121,8 +128,15 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// The whole history as one byte array. If the first block is empty, `encodedDetails` follows it. The details are included only while
-    /// every member's version can read them.
+    /// The encoded gaps whose length may still be corrected. Empty if there are none.
+    public var encodedGaps: [UInt8] {
+        var bytes: [UInt8] = []
+        if !uncertainGaps.gaps.isEmpty { uncertainGaps.pack(into: &bytes) }
+        return bytes
+    }
+
+    /// The history as one byte array, without `encodedGaps`. If the first block is empty, `encodedDetails` follows it. The details are
+    /// included only while every member's version can read them.
     public var archive: [UInt8] {
         var bytes: [UInt8] = []
         if keepsDetails { for block in [[], encodedDetails] { bytes.pack(block: block) } }
@@ -146,6 +160,16 @@ public struct UptimeHistory: Equatable, Sendable {
         nodes.timeline.addGap(milliseconds.packable)
         targets.timeline.addGap(milliseconds.packable)
         restart = nil
+        uncertainGaps = UncertainGaps()
+    }
+
+    /// The part of an earlier gap that no round has reported, because only a later step of the clocks has revealed it.
+    ///
+    /// - Parameter wall: the time of the last round.
+    func untoldGap(before wall: WallTime) -> Unwatched? {
+        guard let gap = uncertainGaps.untold.map({ uncertainGaps.gaps[$0] }) else { return nil }
+        let end: Int64 = wall.milliseconds.packable - nodes.timeline.age(of: gap.nodesPosition)
+        return Unwatched(from: WallTime(milliseconds: end - (gap.length - gap.told)), to: WallTime(milliseconds: end))
     }
 
     /// Advances the timelines from the last round to `round`.
@@ -156,18 +180,30 @@ public struct UptimeHistory: Equatable, Sendable {
         // Measure the elapsed time by the wall clock, unless that clock has jumped. Cluster time is less exact: it loses a fraction of a
         // millisecond in each round, and often the whole duration of a leader change.
         let drift = 2 + byCluster / 100
-        let lag = round.unwatched == nil ? UptimeHistory.longestLeaderChange : 0
+        let unwatched: Unwatched? = round.clockChange == .lateGap ? nil : round.unwatched
+        let lag = unwatched == nil ? UptimeHistory.longestLeaderChange : 0
         let elapsed = (max(0, byCluster - drift)...(byCluster + drift + lag)).contains(byWall) ? byWall : byCluster
-        let gap = min(Int64(clamping: round.unwatched?.milliseconds ?? 0), max(elapsed, byWall))
+        let gap = min(Int64(clamping: unwatched?.milliseconds ?? 0), max(elapsed, byWall))
         let watched = max(0, elapsed - gap)
         nodes.timeline.advance(by: watched)
         nodes.timeline.addGap(gap)
         targets.timeline.advance(by: isBlind ? 0 : watched)
         targets.timeline.addGap(isBlind ? watched + gap : gap)
-        guard gap - elapsed >= UptimeHistory.shortestRestart else { return correctRestart(after: watched + gap, wall: wall) }
-        restart = Restart(
-            nodesPosition: nodes.timeline.now, targetsPosition: targets.timeline.now, wallWithout: wall - (gap - elapsed),
-            length: gap - elapsed)
+        switch round.clockChange {
+        case .uncertainGap: correctGaps(after: watched + gap, from: wall - byWall, to: wall, uncertain: max(0, gap - elapsed))
+        case .step: correctGaps(after: watched + gap, from: wall - byWall, to: wall, uncertain: nil)
+        case .lateGap:
+            uncertainGaps.markTold()
+            uncertainGaps.advance(by: byWall, to: nodes.timeline.now)
+        case nil where gap - elapsed >= UptimeHistory.shortestRestart:
+            uncertainGaps = UncertainGaps()
+            restart = Restart(
+                nodesPosition: nodes.timeline.now, targetsPosition: targets.timeline.now, wallWithout: wall - (gap - elapsed),
+                length: gap - elapsed)
+        case nil:
+            uncertainGaps.advance(by: byWall, to: nodes.timeline.now)
+            correctRestart(after: watched + gap, wall: wall)
+        }
     }
 
     mutating func record(_ members: NodeMap<MemberRow>, at time: ClusterTime, wall: WallTime) {
@@ -232,6 +268,25 @@ public struct UptimeHistory: Equatable, Sendable {
         targets.dropDetails()
         keepsDetails = false
         massFailures = []
+    }
+
+    /// - Parameters:
+    ///   - milliseconds: how much the round has added to the timelines.
+    ///   - uncertain: the part of that which only the wall clocks have measured, if the round ends an uncertain gap.
+    private mutating func correctGaps(after milliseconds: Int64, from lastWall: Int64, to wall: Int64, uncertain: Int64?) {
+        if let last = restart.take() {
+            uncertainGaps.add(
+                nodesPosition: last.nodesPosition, targetsPosition: last.targetsPosition, wallWithout: last.wallWithout, length: last.length
+            )
+        }
+        let certain: Int64 = milliseconds - (uncertain ?? 0)
+        uncertainGaps.advance(by: certain, to: nodes.timeline.now)
+        if let uncertain {
+            uncertainGaps.add(
+                nodesPosition: nodes.timeline.now, targetsPosition: targets.timeline.now, wallWithout: lastWall + certain, length: uncertain
+            )
+        }
+        uncertainGaps.correct(to: wall, nodes: &nodes.timeline, targets: &targets.timeline)
     }
 
     private mutating func correctRestart(after milliseconds: Int64, wall: Int64) {

@@ -41,6 +41,10 @@ struct UptimeTimeline: Equatable, Sendable {
         guard gaps.last?.position != now else { return resizeGap(at: now, by: milliseconds) }
         gaps.removeAll { [now] in $0.position < now - UptimeTimeline.retention }
         gaps.append(Gap(position: now, length: milliseconds))
+        limitGaps()
+    }
+
+    private mutating func limitGaps() {
         guard gaps.count > UptimeTimeline.maximumGaps else { return }
         // Merge the two gaps that are closest together relative to their age. The total length of all gaps stays the same.
         let closeness = zip(gaps, gaps.dropFirst()).map { (now - $1.position) / ($1.position - $0.position + 1) }
@@ -52,6 +56,16 @@ struct UptimeTimeline: Equatable, Sendable {
     mutating func resizeGap(at position: Int64, by milliseconds: Int64) {
         guard let index = gaps.firstIndex(where: { $0.position >= position }) else { return }
         gaps[index].length = (gaps[index].length + milliseconds).packable
+    }
+
+    /// Changes the length of the gap at `position`, which may have had no length so far.
+    mutating func correctGap(at position: Int64, by milliseconds: Int64) {
+        let index: Int = gaps.firstIndex { $0.position >= position } ?? gaps.endIndex
+        guard milliseconds > 0, index == gaps.endIndex || gaps[index].position != position else {
+            return resizeGap(at: position, by: milliseconds)
+        }
+        gaps.insert(Gap(position: position, length: milliseconds), at: index)
+        limitGaps()
     }
 
     /// The clock's position at a past time. `ago` is in real milliseconds, which include the gaps. The result is negative for a time before

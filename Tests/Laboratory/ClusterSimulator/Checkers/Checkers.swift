@@ -43,13 +43,12 @@ struct Checkers {
     var published = PublishedState()
     var roundPace: RoundPace
     var guards: ChangeGuards
-    let unwatched: UnwatchedTruth
+    var unwatched: UnwatchedTruth
     var uptime: UptimeTruth
     var holds: HoldTruth
     /// A replica whose view was changed by hand: what it holds and serves until it notices is not held against it.
     var planted: NodeID?
-    /// The wall clock of the process that takes an input.
-    var wall = WallTime(milliseconds: 0)
+    var wall: WallTruth
     /// Processes that have not been told of the end of their write. After a pause, the disk may have finished it long ago.
     var awaitingWrite: Set<NodeID> = []
     var bounds: Bounds
@@ -68,14 +67,14 @@ struct Checkers {
         silence = AllowedSilence(electionTimeout: configuration.raft.electionTimeout)
         roundPace = RoundPace(configuration.rounds)
         guards = ChangeGuards(configuration.raft)
+        let hasTrueRates = !plan.faults.contains { [.drift, .suspend].contains($0.kind) }
+        wall = WallTruth(hasTrueRates: hasTrueRates)
         unwatched = UnwatchedTruth(
             threshold: configuration.unwatchedAfter, tolerance: 4 * plan.timing.electionTimeout + 2 * plan.timing.healthInterval,
-            hasTrueClocks: !plan.faults.contains { [.drift, .wallJump, .wallFreeze, .suspend].contains($0.kind) })
+            hasTrueRates: hasTrueRates)
         let leaderChange = 2 * configuration.unwatchedAfter.wholeNanoseconds + 4 * plan.timing.electionTimeout
         uptime = UptimeTruth(
-            hasTrueRates: !plan.faults.contains { [.drift, .suspend].contains($0.kind) },
-            hasTrueWalls: !plan.faults.contains { [.wallJump, .wallFreeze].contains($0.kind) },
-            tolerance: (leaderChange + 2 * plan.timing.healthInterval) / RunPlan.millisecond)
+            hasTrueRates: hasTrueRates, tolerance: (leaderChange + 2 * plan.timing.healthInterval) / RunPlan.millisecond)
         holds = HoldTruth(usualMilliseconds: UInt64(configuration.holds.usualMilliseconds))
         detector = DetectorOracle(
             members: members, settlingTime: plan.settlingTime, detectionBound: plan.detectionBound,
@@ -168,9 +167,9 @@ struct Checkers {
             try guards.written(membership, at: entry.index, by: leader, ledger, rounds)
         }
         guard let round = try round(in: entry, by: id) else { return }
-        guard round.wallTime == wall else {
-            throw Violation("wall-time", "a round of \(id) says that it is \(round.wallTime), its clock shows \(wall)")
-        }
+        try wall.proposed(round, by: id, voters: replica.membership?.voters ?? [], isGuess: replica.isTimeGuessed, at: now)
+        unwatched.wallError = wall.greatestError
+        uptime.wallError = wall.greatestError
         let view = replica.inspectedView
         try evidence.proposed(round, in: entry, by: id, replica, local: local, honesty)
         try pace.proposed(round, by: id, known: view.clusterTime, at: now)

@@ -6,12 +6,22 @@ enum PlannedTruth {
     /// The reasons of windows begin with it.
     static let windowPrefix: String = "window of "
 
-    /// - Parameter view: the leader's, before the round.
-    static func proposed(_ round: HealthRound, _ view: ClusterHealthView) throws(Violation) {
+    /// - Parameters:
+    ///   - view: the leader's, before the round.
+    ///   - isTimeGuessed: no plan may begin then.
+    static func proposed(_ round: HealthRound, _ view: ClusterHealthView, isTimeGuessed: Bool = false) throws(Violation) {
         let targetSet: TargetSet = view.targetSet
         guard targetSet.requiredLevel >= FeatureLevel.plans else { return }
-        if let change = round.targetSet?.change { return try check(change, in: round, targetSet) }
-        let running: [MaintenancePlan] = targetSet.schedule.plans.filter { $0.start <= round.wallTime && round.wallTime < $0.end }
+        if let change = round.targetSet?.change {
+            let begun: Int = (change.schedule ?? targetSet.schedule).plans.count { $0.given != nil }
+            if isTimeGuessed, begun > targetSet.schedule.plans.count(where: { $0.given != nil }) {
+                throw fail("a guess begins a plan", round)
+            }
+            return try check(change, in: round, targetSet)
+        }
+        let running: [MaintenancePlan] = targetSet.schedule.plans.filter {
+            $0.start <= round.wallTime && round.wallTime < $0.end && ($0.given != nil || !isTimeGuessed)
+        }
         for plan in targetSet.schedule.plans {
             guard round.wallTime < plan.end, (plan.given != nil) == running.contains(plan) else { throw fail("\(plan) is due", round) }
             guard let given = plan.given else { continue }

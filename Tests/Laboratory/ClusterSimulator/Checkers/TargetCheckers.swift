@@ -19,7 +19,7 @@ struct TargetCheckers {
         let (targetSet, voters) = (replica.inspectedView.targetSet, replica.membership?.voters ?? [])
         let members: Membership? = replica.membership
         if round.targetSet?.change == nil { evidence.looked(by: id, in: entry.term, targetSet, voters: voters, members, local: local) }
-        try PlannedTruth.proposed(round, replica.inspectedView)
+        try PlannedTruth.proposed(round, replica.inspectedView, isTimeGuessed: replica.isTimeGuessed)
         guard let part = round.targetSet else { return }
         if let change = part.change { lists.proposed(change, in: entry) }
         try imports.proposed(part, at: round.clusterTime, targetSet)

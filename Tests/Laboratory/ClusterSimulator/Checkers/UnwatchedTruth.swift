@@ -3,16 +3,18 @@ import RaftCore
 
 /// A round tells of a time without a view when there was one, and of no other.
 ///
-/// Clocks that jump, stand still or drift make any answer right, so it looks only at runs without them.
+/// Monotonic clocks that stand still or drift make any answer right, so it looks only at runs without them.
 struct UnwatchedTruth {
-    /// Nil in a run whose clocks are wrong.
+    /// How many milliseconds a round's wall time has been off, at most. `WallTruth` checks that.
+    var wallError: Int64 = 0
+    /// Nil in a run whose monotonic clocks are wrong.
     private let threshold: Int64?
     /// How much later than a round was proposed a node may have heard of it.
     private let tolerance: Int64
 
     /// - Parameter threshold: gaps up to here are a change of leader.
-    init(threshold: Duration, tolerance: Int64, hasTrueClocks: Bool) {
-        self.threshold = hasTrueClocks ? threshold.wholeNanoseconds : nil
+    init(threshold: Duration, tolerance: Int64, hasTrueRates: Bool) {
+        self.threshold = hasTrueRates ? threshold.wholeNanoseconds : nil
         self.tolerance = tolerance
     }
 
@@ -25,6 +27,7 @@ struct UnwatchedTruth {
     {
         guard let threshold, let since else { return }
         let gap = now - since
+        let tolerance = self.tolerance + 2 * wallError * RunPlan.millisecond
         func fail(_ words: String) -> Violation {
             Violation("unwatched", "a round of \(id), \(gap / RunPlan.millisecond) ms after the one before, tells \(words)")
         }

@@ -6,9 +6,10 @@ import RaftCore
 ///
 /// `TargetHonesty` and `DetectorOracle` compare those states with the world, and `StateMachineSafety` the replicas' histories.
 struct UptimeTruth {
-    /// Whether the monotonic clocks, and the wall clocks, show true time.
+    /// Whether the monotonic clocks keep true time.
     let hasTrueRates: Bool
-    var hasTrueWalls: Bool
+    /// How many milliseconds a round's wall time has been off, at most. `WallTruth` checks that.
+    var wallError: Int64 = 0
     /// The milliseconds that a change of leader may lose.
     let tolerance: Int64
     /// The latest ones, committed or not.
@@ -44,9 +45,8 @@ struct UptimeTruth {
 
     private static let maximumProposals = 16
 
-    init(hasTrueRates: Bool, hasTrueWalls: Bool, tolerance: Int64) {
+    init(hasTrueRates: Bool, tolerance: Int64) {
         self.hasTrueRates = hasTrueRates
-        self.hasTrueWalls = hasTrueWalls
         self.tolerance = tolerance
     }
 
@@ -108,11 +108,12 @@ struct UptimeTruth {
         guard hasTrueRates, before.totals.length > 0 else { return true }
         // As in `UnwatchedTruth`: a new leader may have received the last round late.
         let tolerance = hasGap ? tolerance + step.milliseconds / 2 : tolerance
+        let hasTrueWalls = wallError == 0
         let rounding = hasTrueWalls ? 1 : 4 + step.milliseconds / 100
         let isExact = step.isSameTerm || (hasTrueWalls && !hasGap && step.milliseconds < UptimeHistory.longestLeaderChange)
         let (lost, gained) = (isExact ? 0 : tolerance, hasTrueWalls ? 0 : UptimeHistory.longestLeaderChange)
         let truth = (step.milliseconds - rounding - lost)...(step.milliseconds + rounding + gained)
-        if hasTrueWalls, !truth.contains(grown.length) { return false }
+        guard (truth.lowerBound - 2 * wallError...truth.upperBound + 2 * wallError).contains(grown.length) else { return false }
         if hasGap { return known <= tolerance || !hasTrueWalls }
         // Only a wall clock can tell for how long all nodes were down.
         return before.state == \.noData || truth.contains(known) || (!hasTrueWalls && !step.isSameTerm && known < step.milliseconds)

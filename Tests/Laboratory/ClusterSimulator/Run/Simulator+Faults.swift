@@ -37,7 +37,9 @@ extension Simulator {
         case .crashBetweenEffects: machines[slot].effectsUntilCrash = Int(random.number(below: 12))
         case .pause, .suspend: freeze(slot, kind, for: duration)
         case .cleanStop: try stop(slot)
-        case .drift, .wallJump, .wallFreeze: changeClock(slot, kind, for: duration)
+        case .drift: changeClock(slot, kind, for: duration)
+        // In most runs, it is always the same machine, so that the wrong clocks stay a minority.
+        case .wallJump, .wallFreeze: changeClock(plan.seed % 4 == 3 ? slot : Int(plan.seed / 4 % 3) % machines.count, kind, for: duration)
         case .wipe where phase == .bootstrapping: try wipeFounder(slot, for: duration)
         case .join, .promote, .demote, .remove, .replace, .transfer, .wipe: try churn(kind, for: duration)
         case .lookupHangs, .lookupFails, .lookupElsewhere, .lateClose, .clone, .stranger:
@@ -47,7 +49,7 @@ extension Simulator {
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafProber, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
             .serversDie, .rackDiesAlone, .deafProber, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,
-            .maintenancePlanned, .planBegun, .probersEdited, .proberLost:
+            .maintenancePlanned, .planBegun, .probersEdited, .proberLost, .wrongClockLed:
             break
         }
     }

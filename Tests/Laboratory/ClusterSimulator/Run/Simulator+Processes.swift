@@ -112,9 +112,10 @@ extension Simulator {
         report.events += 1
         announce?(report.events)
         record(RecordedInput(input), at: moment, on: slot)
+        let voters = node.membership?.voters ?? []
         checkers.handedIn(
             input, to: machines[slot].identity.id, leading: before.isLeader ? before.term : nil,
-            voters: node.membership?.voters ?? [], at: report.events, local: moment.monotonic)
+            voters: voters, at: report.events, local: moment.monotonic)
         if case .bootstrap(let membership) = input {
             let id = machines[slot].identity.id
             try Founding.check(membership.members, against: bootstrapping, by: id, checkers.ledger) { founder in
@@ -124,7 +125,7 @@ extension Simulator {
             }
             checkers.ledger.configurations.founded(membership)
         }
-        checkers.wall = moment.wall
+        checkers.wall.read(moment.wall, by: machines[slot].identity.id, isLeader: before.isLeader, voters: voters, at: now)
         let stale = checkers.peerMatch.handedIn(input, before, node)
         let effects = node.step()
         machines[slot].recorder?.effects(effects)

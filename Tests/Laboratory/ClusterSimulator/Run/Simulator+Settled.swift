@@ -97,6 +97,8 @@ extension Simulator {
         let others = settled.governing.members.map(\.id).filter { $0 != machine.identity.id }
         if state.status.progress.nodes != others { return "replicates to \(state.status.progress.nodes), not to \(others)" }
         let wall = machine.clock.wall(at: now)
+        let right = machines.count { $0.isRunning && settled.governing.voters.contains($0.identity.id) && $0.clock.isRight(at: now) }
+        if state.agreedTime?.isGuess != false, 2 * right > settled.governing.voters.count { return "guesses the time" }
         for id in others where settled.running.contains(id) {
             guard let progress = state.status.progress[id] else { continue }
             if progress.lagEntries > 8 { return "has \(id) \(progress.lagEntries) entries behind" }

@@ -141,6 +141,7 @@ struct Simulator {
         report.virtualMilliseconds = now / RunPlan.millisecond
         report.hash = hash.value
         for kind in checkers.ledger.configurations.changes { report.faults.count(kind) }
+        if checkers.wall.roundsDespiteClock > 0 { report.faults.count(.wrongClockLed) }
         report.outcomes = [
             checkers.electionSafety.leaders.count, checkers.ledger.committed.count, checkers.scrapes.served, checkers.scrapes.refused,
             restarts, refusedStores, checkers.snapshots.taken, checkers.snapshots.installed, checkers.detector.transitions,

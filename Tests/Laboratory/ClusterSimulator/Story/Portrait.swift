@@ -13,8 +13,10 @@ struct Portrait {
         draw(value, path)
     }
 
-    /// Parts that say nothing to a reader: checksums, packed bytes, caches, and the made-up measurements of a machine.
-    private static let unseen: Set = ["digest", "chain", "files", "resources", "clusterID", "extra", "uptime", "opinions", "pageSchedule"]
+    /// Parts that say nothing to a reader: checksums, packed bytes, caches, the clock's offset, and the made-up measurements of a machine.
+    private static let unseen: Set = [
+        "digest", "chain", "files", "resources", "clusterID", "extra", "uptime", "opinions", "pageSchedule", "agreedTime",
+    ]
 
     private mutating func add(_ path: String, _ text: String) { lines.append(PortraitLine(path: path, text: text)) }
 

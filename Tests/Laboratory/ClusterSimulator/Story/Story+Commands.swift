@@ -34,7 +34,6 @@ extension Story {
             let (slot, jump) = (try machine(&words), try words.duration())
             try act { (simulator) in
                 simulator.machines[slot].clock.jumpWall(byMilliseconds: jump.wholeNanoseconds / RunPlan.millisecond)
-                simulator.checkers.uptime.hasTrueWalls = false
             }
         case "scrape":
             let slot = try machine(&words)

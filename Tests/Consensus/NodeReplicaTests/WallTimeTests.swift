@@ -1,0 +1,266 @@
+import RaftCore
+import Testing
+import WireFormat
+
+@testable import ClusterHealth
+@testable import NodeReplica
+
+private let minute: Int64 = 60_000
+private let hour = 60 * minute
+private let day = 24 * hour
+
+/// A cluster with 50 targets, whose clocks and power can be changed.
+private struct Site {
+    var cluster: VirtualCluster
+    private var counter: UInt64 = 1
+    let names = (0..<50).map { "t\($0)" }
+
+    init(voters: UInt64 = 3) throws {
+        cluster = try VirtualCluster(count: voters)
+        run(seconds: 3)
+        ask(.changeTargetSet(.apply(TargetList(names.map { Target(name: $0, address: "\($0):22") }), at: "m1"), ticket: 0))
+    }
+
+    var ids: [NodeID] { cluster.members.map(\.id) }
+    var leader: NodeID { cluster.leader ?? NodeID(1) }
+    var view: ClusterHealthView { cluster.nodes[leader]?.snapshot.view ?? ClusterHealthView() }
+    /// How far the last round is from the right clocks, in whole minutes.
+    var error: Int64 { ((view.wallTime?.milliseconds ?? 0) - cluster.wall) / minute }
+    var history: UptimeTotals { view.uptime?.nodes.totals(of: 1, last: 90 * day) ?? UptimeTotals() }
+
+    /// How many targets and members are in maintenance.
+    var maintained: Int {
+        let time = view.clusterTime ?? ClusterTime(milliseconds: 0)
+        return view.targetSet.rows.count { view.targetSet.maintenance(of: $0.id, at: time) != nil }
+            + view.rows.values.count { view.maintenance(of: $0) != nil }
+    }
+
+    mutating func run(seconds: Int) { _ = cluster.run(for: .seconds(seconds)) }
+
+    mutating func ask(_ input: ReplicaInput) {
+        cluster.tell(leader, input)
+        _ = cluster.run(for: .milliseconds(300))
+    }
+
+    mutating func plan(in wait: Int64, for length: Int64 = 2 * hour) {
+        let start = WallTime(milliseconds: cluster.wall + wait)
+        let plan = MaintenancePlan(
+            subject: .labels([]), start: start, end: WallTime(milliseconds: start.milliseconds + length), reason: "plan")
+        ask(.changeTargetSet(.plan(plan), ticket: 0))
+    }
+
+    func maintenance(for length: Int64) -> Membership.Maintenance {
+        Membership.Maintenance(endMilliseconds: (view.clusterTime?.milliseconds ?? 0) + UInt64(length), reason: "work")
+    }
+
+    /// Puts the targets in ten maintenances, and the first member in another.
+    mutating func maintainAll(for length: Int64) {
+        for first in stride(from: 0, to: names.count, by: 5) {
+            ask(.changeTargetSet(.maintain(Array(names[first..<first + 5]), maintenance(for: length)), ticket: 0))
+        }
+        ask(.changeMembership(.maintain(NodeID(1), maintenance(for: length)), ticket: 0))
+    }
+
+    mutating func setClocks(_ error: Int64) {
+        for id in ids { cluster.clockErrors[id] = error }
+    }
+
+    mutating func start(_ started: [NodeID]) throws {
+        counter += 1
+        for id in started { try cluster.restart(id, number: counter) }
+        run(seconds: 8)
+    }
+
+    mutating func cutPower(for length: Int64) {
+        for id in ids { cluster.kill(id) }
+        cluster.wallAhead += length
+    }
+
+    mutating func makeLeader(_ id: NodeID) {
+        if leader != id { ask(.transferLeadership(id, ticket: 0)) }
+        run(seconds: 3)
+        #expect(leader == id)
+    }
+}
+
+@Suite struct WallTimeTests {
+    @Test(arguments: [9 * hour, 40 * day, -9 * hour, -1_700_000_000_000], [3, 2] as [UInt64])
+    func `a leader that has rebooted with a wrong clock changes nothing`(error: Int64, voters: UInt64) throws {
+        var site = try Site(voters: voters)
+        site.plan(in: 8 * hour)
+        let plans = site.view.targetSet.schedule.plans
+        site.cluster.kill(NodeID(2))
+        site.cluster.clockErrors[NodeID(2)] = error
+        try site.start([NodeID(2)])
+        site.makeLeader(NodeID(2))
+        #expect(site.error == 0 && site.maintained == 0 && site.view.targetSet.schedule.plans == plans)
+        #expect(site.view.unwatchedMilliseconds < minute)
+        site.plan(in: 5_000, for: 5_000)
+        site.run(seconds: 4)
+        #expect(site.maintained == 0)
+        site.run(seconds: 2)
+        #expect(site.maintained == 50)
+        site.run(seconds: 5)
+        #expect(site.maintained == 0)
+    }
+
+    @Test(arguments: 1...3 as ClosedRange<UInt64>) func `one wrong clock after a power cut ages no history`(wrong: UInt64) throws {
+        var site = try Site()
+        site.plan(in: day)
+        let before = site.history
+        site.cutPower(for: hour)
+        site.cluster.clockErrors[NodeID(wrong)] = 100 * day
+        try site.start(site.ids)
+        site.makeLeader(NodeID(wrong))
+        #expect(site.error == 0 && site.view.targetSet.schedule.plans.count == 1)
+        #expect(site.history.up > before.up && site.history.noData / minute == 60)
+    }
+
+    @Test func `without a majority after a power cut, the time is the earliest possible one and no plan begins`() throws {
+        var site = try Site()
+        site.plan(in: 30 * minute)
+        site.cutPower(for: hour)
+        site.cluster.clockErrors[NodeID(1)] = 100 * day
+        try site.start([NodeID(1), NodeID(2)])
+        site.makeLeader(NodeID(1))
+        #expect(site.error == 0 && site.maintained == 0)
+        try site.start([NodeID(3)])
+        #expect(site.error == 0 && site.maintained == 50)
+    }
+
+    @Test func `a node that knows the time tells it to a leader that has just started`() throws {
+        var site = try Site()
+        site.plan(in: 20_000)
+        for id in [NodeID(1), NodeID(3)] { site.cluster.kill(id) }
+        site.cluster.clockErrors[NodeID(1)] = 9 * hour
+        try site.start([NodeID(1)])
+        site.makeLeader(NodeID(1))
+        site.run(seconds: 12)
+        #expect(site.error == 0 && site.maintained == 50)
+    }
+
+    @Test(arguments: [1, 2, 3] as [UInt64]) func `the cluster follows when all clocks step together`(voters: UInt64) throws {
+        var site = try Site(voters: voters)
+        site.plan(in: 8 * hour)
+        site.cluster.wallAhead += 9 * hour
+        site.run(seconds: 2)
+        #expect(site.error == 0 && site.maintained == 50)
+    }
+
+    @Test func `a node that was paused does not take the waiting messages for the present time`() throws {
+        var site = try Site(voters: 3)
+        var clock = try #require(site.cluster.nodes[site.leader]?.replica.wallClock)
+        let sent = site.cluster.moment(of: site.leader)
+        let now = sent.monotonic + .seconds(300)
+        for id in site.ids where id != site.leader { clock.heard(ClockReport(own: sent.wall), from: id, sentAt: sent.monotonic, at: now) }
+        let own = WallTime(milliseconds: sent.wall.milliseconds + 300_000)
+        clock.decide(voters: site.ids, leader: site.leader, own: own, lastRound: sent.wall, at: now)
+        #expect(clock.agreed?.time(at: now, own: own) == own)
+
+        let follower = try #require(site.ids.first { $0 != site.leader })
+        site.cluster.freeze(follower)
+        site.run(seconds: 1)
+        for id in site.ids where id != follower { site.cluster.kill(id) }
+        site.run(seconds: 100)
+        site.cluster.thaw(follower)
+        let moment = site.cluster.moment(of: follower)
+        #expect(moment.wall(by: site.cluster.nodes[follower]?.replica.wallClock.agreed) == moment.wall)
+    }
+
+    @Test(arguments: [1, 3] as [UInt64], [-30 * minute, 0, -1_600_000_000_000])
+    func `clocks that boot in the past and are corrected reveal the gap`(voters: UInt64, boot: Int64) throws {
+        var site = try Site(voters: voters)
+        site.maintainAll(for: 2 * hour)
+        site.cutPower(for: 3 * day)
+        site.setClocks(boot - 3 * day)
+        try site.start(site.ids)
+        #expect(site.maintained == 51)
+        site.ask(.changeTargetSet(.maintain(["t0"], site.maintenance(for: minute)), ticket: 0))
+        site.setClocks(0)
+        site.run(seconds: 5)
+        #expect(abs(site.history.noData - 3 * day) < minute && abs(Int64(site.view.unwatchedMilliseconds) - 3 * day) < minute)
+        #expect(site.maintained == 1)
+    }
+
+    @Test(arguments: [1, 3] as [UInt64], [[true, true], [true, false], [false, true], [false, false]])
+    func `clocks that visit next year lose nothing`(voters: UInt64, reboots: [Bool]) throws {
+        var site = try Site(voters: voters)
+        site.plan(in: day)
+        site.maintainAll(for: 2 * hour)
+        let before = (history: site.history, plans: site.view.targetSet.schedule.plans)
+        for (error, reboots) in zip([365 * day, 0], reboots) {
+            if reboots { site.cutPower(for: minute) }
+            site.setClocks(error)
+            if reboots { try site.start(site.ids) } else { site.run(seconds: 5) }
+            #expect(abs(site.error - error / minute) <= 1)
+        }
+        #expect(site.view.targetSet.schedule.plans == before.plans && site.maintained == 51)
+        #expect(site.history.maintenance > before.history.maintenance && site.history.up >= before.history.up)
+        #expect(site.history.noData < 3 * minute)
+    }
+
+    @Test func `a clock that visits last year and returns with a reboot loses no history`() throws {
+        var site = try Site(voters: 1)
+        let before = site.history
+        site.setClocks(-365 * day)
+        site.run(seconds: 3)
+        site.cutPower(for: hour)
+        site.setClocks(0)
+        try site.start(site.ids)
+        #expect(site.history.up > before.up + 5_000)
+        #expect(abs(site.history.noData - hour) < minute)
+    }
+
+    @Test(arguments: [(day, 0), (hour, 51)]) func `a maintenance goes on during a power cut`(length: Int64, left: Int) throws {
+        var site = try Site()
+        let level = site.view.targetSet.requiredLevel
+        site.maintainAll(for: 2 * hour)
+        let ends = site.view.rows.values.compactMap { site.view.maintenance(of: $0).flatMap(site.view.end) }
+        site.cutPower(for: length)
+        try site.start(site.ids)
+        #expect(site.maintained == left && site.view.targetSet.requiredLevel == level)
+        guard left > 0 else { return }
+        #expect(site.view.rows.values.compactMap { site.view.maintenance(of: $0).flatMap(site.view.end) } == ends)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(site.view)) == site.view)
+        site.cutPower(for: hour - 30_000)
+        try site.start(site.ids)
+        #expect(site.maintained == left)
+        site.run(seconds: 20)
+        #expect(site.maintained == 0)
+    }
+
+    @Test(arguments: [(5 * hour, true), (6 * day, true), (8 * day, false)])
+    func `a gap and an expired plan can be corrected for seven running days`(running: Int64, isCorrected: Bool) throws {
+        var site = try Site(voters: 1)
+        site.plan(in: 20 * day)
+        site.cutPower(for: minute)
+        site.setClocks(40 * day)
+        try site.start(site.ids)
+        var view = site.view
+        for (elapsed, step) in [(running, 0), (1_000, 0), (1_000, -40 * day)] {
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: (view.clusterTime?.milliseconds ?? 0) + UInt64(elapsed)),
+                wallTime: WallTime(milliseconds: (view.wallTime?.milliseconds ?? 0) + elapsed + step), ruleVersion: 0,
+                settings: VerdictSettings())
+            round.followWallTime(after: view, isGapMeasured: true)
+            _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))
+        }
+        #expect(view.uptime.map { $0.nodes.totals(of: 1, last: 90 * day).noData / day } == (isCorrected ? 0 : 40))
+        #expect(view.maintenanceDates.expiredPlans.count == (isCorrected ? 1 : 0))
+    }
+
+    @Test func `a round corrects no gap while a member runs the former version`() throws {
+        let site = try Site()
+        var view = site.view
+        func next() -> HealthRound {
+            var round = HealthRound(
+                clusterTime: view.clusterTime ?? ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: site.cluster.wall + day),
+                ruleVersion: 0, settings: VerdictSettings())
+            round.followWallTime(after: view, isGapMeasured: false)
+            return round
+        }
+        #expect(next().clockChange == .uncertainGap)
+        view.rows[NodeID(3)]?.sample?.featureLevel = FeatureLevel.majorityTime - 1
+        #expect(next().clockChange == nil)
+    }
+}
