@@ -33,7 +33,10 @@ public struct ClockWatch: Sendable {
     ///
     /// Missing samples must neither raise nor end a finding. So for a clock that has no finding yet, the members without recent samples
     /// count as agreeing with it. For a clock that has a finding, those members are not counted.
-    public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
+    ///
+    /// - Parameter isTimeGuessed: whether this node leads, and no majority has agreed on the time. No plan begins then, so the members
+    ///   without samples never count as agreeing.
+    public mutating func findings(in view: ClusterHealthView, isTimeGuessed: Bool = false, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {
             if let sample = row.sample { note(sample.measuredAt, of: id, at: now) }
@@ -42,7 +45,7 @@ public struct ClockWatch: Sendable {
         named = view.rows.compactMap { id, _ in
             guard let own = clocks[id]?.offset else { return nil }
             let differing: Int = offsets.count { max($0, own) - min($0, own) > limit }
-            let others: Int = (named.contains(id) ? offsets.count : view.rows.count) - 1
+            let others: Int = (named.contains(id) || isTimeGuessed ? offsets.count : view.rows.count) - 1
             return 2 * differing > others ? id : nil
         }
         return named.compactMap { view.rows[$0] }.map { Finding(.clockDiffers, of: $0.name) }

@@ -133,7 +133,7 @@ extension Finding {
         case .clockDiffers:
             FindingRow(
                 scope: .member, title: "The clock of \(subject) is over a minute from those of most other members.",
-                advice: "Synchronise the clocks, because the leader's clock begins and ends planned maintenance.", settlingSeconds: 30,
+                advice: "Synchronise the clocks, because planned maintenance needs a majority of them to agree.", settlingSeconds: 30,
                 lingeringSeconds: 120)
         case .recordFailing:
             FindingRow(

@@ -64,6 +64,9 @@ actor NodeDriver {
     /// The newest published state, without a leadership check.
     nonisolated var snapshot: ReplicaSnapshot { published.withLock { $0 } }
 
+    /// Now, by the cluster's wall time. Use it for all that is replicated or deleted by date.
+    nonisolated var wall: WallTime { SystemClock.moment().wall(by: published.withLock { $0.agreedTime }) }
+
     /// Returns when the node has ended, or the task is cancelled. Only one task may wait.
     func waitForEnd() async { for await _ in ended.stream {} }
 

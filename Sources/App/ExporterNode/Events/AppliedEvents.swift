@@ -24,9 +24,10 @@ struct AppliedEvents {
 
     init(_ story: ViewStory) { self.story = story }
 
-    mutating func events(of step: EventInbox.Step) -> [RecordedEvent] {
+    /// - Parameter now: the cluster's wall time at the step.
+    mutating func events(of step: EventInbox.Step, at now: Int64) -> [RecordedEvent] {
         let snapshot: ReplicaSnapshot = step.snapshot
-        var events: [RecordedEvent] = snapshot.caughtUp ? contact(snapshot.status, at: step.at) : []
+        var events: [RecordedEvent] = snapshot.caughtUp ? contact(snapshot.status, at: now) : []
         // A node that catches up publishes one view for many entries, so rebuild the views in between here. If the driver kept them, it
         // would have to copy all targets for each entry.
         for entry in step.entries.dropLast() where story.isNews(snapshot.appliedIndex, isReplay: step.isReplay) {

@@ -13,10 +13,20 @@ final class EventInbox: Sendable {
     private let state: Mutex<Content>
 
     struct Content {
-        var events: [RecordedEvent] = []
-        var probes: [(target: String, alternative: FallbackSurvey.Alternative?, result: ProbeResult)] = []
+        /// The events, with the moment at which the machine's clock has dated them.
+        var events: [(event: RecordedEvent, moment: Moment)] = []
+        var probes: [Probe] = []
         var steps: [Step] = []
         var dropped: Int = 0
+        /// The cluster's wall time, from the newest snapshot.
+        var agreedTime: AgreedTime?
+    }
+
+    struct Probe {
+        let target: String
+        let alternative: FallbackSurvey.Alternative?
+        let result: ProbeResult
+        let moment: Moment = SystemClock.moment()
     }
 
     /// A snapshot that the node has published, with the log entries that were applied since the previous `Step`.
@@ -25,7 +35,7 @@ final class EventInbox: Sendable {
         let entries: [LogEntry]
         /// Whether the node was still catching up after its start, and so was replaying old entries.
         let isReplay: Bool
-        let at: Int64 = SystemClock.wall().milliseconds
+        let moment: Moment = SystemClock.moment()
     }
 
     private static let maximumItems: Int = 2 * TargetList.maximumTargets
@@ -38,18 +48,26 @@ final class EventInbox: Sendable {
         state = Mutex(Content(steps: [Step(snapshot: snapshot, entries: [], isReplay: true)]))
     }
 
+    /// Now, by the cluster's wall time.
+    var wall: WallTime { SystemClock.moment().wall(by: state.withLock { $0.agreedTime }) }
+
+    /// Adds events that this machine's clock has dated.
     func add(_ events: [RecordedEvent]) {
-        state.withLock { if $0.events.count < Self.maximumItems { $0.events += events } else { $0.dropped += events.count } }
+        let moment: Moment = SystemClock.moment()
+        state.withLock { content in
+            guard content.events.count < Self.maximumItems else { return content.dropped += events.count }
+            content.events += events.map { ($0, moment) }
+        }
     }
 
     /// Adds the result of a probe whose cause differs from the previous probe's.
     func add(_ result: ProbeResult, of target: String, by alternative: FallbackSurvey.Alternative? = nil) {
-        state.withLock {
-            if $0.probes.count < Self.maximumItems { $0.probes.append((target, alternative, result)) } else { $0.dropped += 1 }
-        }
+        let probe: Probe = Probe(target: target, alternative: alternative, result: result)
+        state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append(probe) } else { $0.dropped += 1 } }
     }
 
     func add(_ new: ReplicaSnapshot, after old: ReplicaSnapshot) {
+        if new.agreedTime != old.agreedTime { state.withLock { $0.agreedTime = new.agreedTime } }
         let hasSameLinks: Bool = new.peers.elementsEqual(old.peers) { $0.id == $1.id && $0.value.isUp == $1.value.isUp }
         let hasSameContacts: Bool = hasSameLinks && new.observations == old.observations && new.status.leader == old.status.leader
         guard new.caughtUp != old.caughtUp || new.appliedIndex != old.appliedIndex || !hasSameContacts else { return }
@@ -62,5 +80,10 @@ final class EventInbox: Sendable {
         }
     }
 
-    func take() -> Content { state.withLock { exchange(&$0, with: Content()) } }
+    func take() -> Content {
+        state.withLock { content in
+            let next: Content = Content(agreedTime: content.agreedTime)
+            return exchange(&content, with: next)
+        }
+    }
 }

@@ -20,6 +20,7 @@ actor EventRecorder: Service {
     private var missing: MissingVoters = MissingVoters()
     private var damper: FlapDamper = FlapDamper()
     private var parents: Parents = Parents()
+    private var dates: EventDates = EventDates(startedAt: SystemClock.moment().monotonic)
     private var log: EventLog
 
     /// The interval at which the record's file is maintained, even without new events.
@@ -37,7 +38,7 @@ actor EventRecorder: Service {
         self.problemChanged = problemChanged
         disk = RecordDisk(
             configuration.events, directory: configuration.storagePath, member: configuration.cluster.member,
-            hasRunBefore: inbox.hasRunBefore)
+            hasRunBefore: inbox.hasRunBefore, wall: { inbox.wall })
         log = EventLog(logger)
     }
 
@@ -46,7 +47,8 @@ actor EventRecorder: Service {
         applied = AppliedEvents(ViewStory(node: disk.member, toldThrough: told ?? nil))
         await cancelWhenGracefulShutdown { await self.follow() }
         collect()
-        record(exchange(&damper, with: FlapDamper()).pending + [RecordedEvent(.node, "stopped", at: SystemClock.wall().milliseconds)])
+        let stop: RecordedEvent = RecordedEvent(.node, "stopped", at: dates.time(at: SystemClock.moment()))
+        record(exchange(&damper, with: FlapDamper()).pending + [stop], isLast: true)
         log.reportOmitted()
         await disk.flush { $0.close() }
     }
@@ -54,7 +56,7 @@ actor EventRecorder: Service {
     /// Returns this node's own events that match the query, including the stored error responses of targets.
     func page(_ query: EventQuery, in targetSet: TargetSet) async -> EventPage {
         collect()
-        let held: [RecordedEvent] = damper.pending
+        let held: [RecordedEvent] = dates.waitingEvents + damper.pending
         let names: Set<String>? = query.names(in: targetSet)
         return await disk.flush { $0.page(query, names: names, listed: targetSet.targets, unwritten: held) }
             ?? EventPage(absence: disk.problem == nil ? .busy : .noRecord)
@@ -80,12 +82,19 @@ actor EventRecorder: Service {
         guard applied != nil else { return }
         let content: EventInbox.Content = inbox.take()
         let now: Int64 = SystemClock.steadyMilliseconds
-        var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.alternative) } + content.events
-        for step in content.steps {
-            events += applied?.events(of: step) ?? []
-            events += missing.events(of: step.snapshot, standing: documents.standing(step.snapshot, at: SystemClock.moment()), at: step.at)
+        let moment: Moment = SystemClock.moment()
+        dates.agreed = content.agreedTime
+        var events: [RecordedEvent] = content.probes.flatMap {
+            dates.dated([RecordedEvent($0.result, of: $0.target, by: $0.alternative)], at: $0.moment)
         }
-        events += missing.due(at: SystemClock.wall().milliseconds)
+        events += content.events.flatMap { dates.dated([$0.event], at: $0.moment) }
+        for step in content.steps {
+            events += applied?.events(of: step, at: dates.time(at: step.moment)) ?? []
+            let absences: [RecordedEvent] = missing.events(
+                of: step.snapshot, standing: documents.standing(step.snapshot, at: moment), at: step.moment.wall.milliseconds)
+            events += dates.dated(absences, at: step.moment)
+        }
+        events += dates.dated(missing.due(at: moment.wall.milliseconds), at: moment)
         if let targetSet = applied?.story.last?.view.targetSet { events = parents.marking(events, in: targetSet) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
         // The log has every verdict, including those that the damper keeps out of the record.
@@ -94,11 +103,13 @@ actor EventRecorder: Service {
 
     private static func isVerdict(_ event: RecordedEvent) -> Bool { event.kind == .down || event.kind == .up }
 
-    private func record(_ events: [RecordedEvent], lost: Int = 0) {
+    private func record(_ events: [RecordedEvent], lost: Int = 0, isLast: Bool = false) {
         let rows: [EventRow] = EventRow.rows(of: events)
         let now: Int64 = SystemClock.steadyMilliseconds
         for row in rows where !Self.isVerdict(row.event) { log.write(row.event, at: now) }
-        disk.enqueue(rows, lost: lost, toldThrough: applied?.story.toldThrough)
+        let released: [RecordedEvent] = dates.release(adding: events, at: SystemClock.moment(), isLast: isLast)
+        disk.enqueue(
+            released.count == events.count ? rows : EventRow.rows(of: released), lost: lost, toldThrough: applied?.story.toldThrough)
     }
 }
 

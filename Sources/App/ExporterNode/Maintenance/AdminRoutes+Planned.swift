@@ -12,7 +12,7 @@ extension AdminRoutes {
     func planMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let wanted: (seconds: UInt64, reason: String) = try AdminRoutes.maintenance(
             seconds: request.queryValue("for"), reason: request.queryValue("reason"), in: driver.snapshot.view.targetSet)
-        let now: Int64 = SystemClock.wall().milliseconds
+        let now: Int64 = driver.wall.milliseconds
         guard let start = request.queryValue("at").flatMap({ Timestamp($0) }),
             -60_000...StartTime.maximumDays * 86_400_000 ~= start.milliseconds - now
         else {

@@ -26,7 +26,7 @@ struct WindowService: Service {
             var known: Occurrences?
             while !Task.isCancelled {
                 let snapshot: ReplicaSnapshot = driver.snapshot
-                let now: WallTime = SystemClock.wall()
+                let now: WallTime = driver.wall
                 var refusal: String?
                 if isAsked(snapshot) {
                     if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }

@@ -9,6 +9,7 @@ import Logging
 import NodeReplica
 import ProbeKinds
 import ProbeRuntime
+import RaftCore
 import Synchronization
 
 /// Keeps the `NodeDriver` running until shutdown, and throws if the driver fails. This service stops last.
@@ -76,7 +77,9 @@ struct SamplingService: Service {
         await cancelWhenGracefulShutdown {
             var clocks: ClockWatch = ClockWatch(interval: interval)
             while !Task.isCancelled {
-                let differing: [Finding] = clocks.findings(in: driver.snapshot.view, at: SystemClock.moment().monotonic)
+                let snapshot: ReplicaSnapshot = driver.snapshot
+                let isGuess: Bool = snapshot.status.leader == snapshot.status.id && snapshot.agreedTime?.isGuess == true
+                let differing: [Finding] = clocks.findings(in: snapshot.view, isTimeGuessed: isGuess, at: SystemClock.moment().monotonic)
                 inspection.facts.findings.report(differing, from: "clocks")
                 await driver.perform(.sample(await sample()))
                 do {
