@@ -36,7 +36,7 @@ public struct EventsCommand: ParsableCommand {
 
     public func validate() throws {
         _ = try label.map(WatchCommand.label)
-        _ = try period()
+        _ = try period(now: SystemCalls.wallMilliseconds())
         guard (1...Self.maximumLimit).contains(limit) else {
             throw ValidationError("--limit: \(limit) is not from 1 to \(Self.maximumLimit)")
         }
@@ -46,7 +46,7 @@ public struct EventsCommand: ParsableCommand {
     }
 
     public func run() throws {
-        let (start, end): (Timestamp, Timestamp?) = try period()
+        let (start, end): (Timestamp, Timestamp?) = try period(now: source.wallMilliseconds())
         var timeline: TimelineDocument = try page(from: start, to: end)
         for _ in 1..<Self.maximumRequests {
             guard let older = timeline.older, timeline.events.count < limit else { break }
@@ -70,8 +70,7 @@ public struct EventsCommand: ParsableCommand {
         return try source.get(TimelineDocument.self, "/api/v1/timeline" + (showsResponses ? "/responses" : "") + query)
     }
 
-    private func period() throws -> (start: Timestamp, end: Timestamp?) {
-        let now: Int64 = SystemCalls.wallMilliseconds()
+    private func period(now: Int64) throws -> (start: Timestamp, end: Timestamp?) {
         let given: Timestamp? = try since.map { try Self.time($0, of: "--since", now: now) }
         // A time of day in `--until` usually means its first occurrence after `--since`. But if `--since` is a duration of a day or more,
         // such as `3d`, the user has named no particular day, so the time means today.

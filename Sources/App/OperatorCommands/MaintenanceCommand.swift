@@ -45,7 +45,7 @@ extension MaintenanceCommand {
         public func validate() throws {
             _ = try MaintenanceCommand.seconds(duration)
             // Check `--at` here, before the parser reports the second half of an unquoted date and time as an unexpected argument.
-            _ = try at.map(MaintenanceCommand.start)
+            _ = try at.map { try MaintenanceCommand.start($0, now: SystemCalls.wallMilliseconds() / 1_000) }
             guard !reason.isEmpty else { throw ValidationError("--reason: say what is done to the member") }
         }
 
@@ -53,9 +53,10 @@ extension MaintenanceCommand {
             let seconds = try MaintenanceCommand.seconds(duration)
             let query = try chosen.query()
             let parameters: [(String, String?)] = query + [("for", "\(seconds)"), ("reason", reason)]
-            let start: (time: Timestamp, words: String)? = try at.map(MaintenanceCommand.start)
             let administration: Administration = Administration(node: try options.node(), seconds: limit.timeout)
-            guard let start else { return try administration.perform("POST", "/api/v1/members/maintenance", parameters) }
+            guard let at else { return try administration.perform("POST", "/api/v1/members/maintenance", parameters) }
+            let now: Int64 = administration.node.wallMilliseconds() / 1_000
+            let start: (time: Timestamp, words: String) = try MaintenanceCommand.start(at, now: now)
             try administration.perform("POST", "/api/v1/maintenance/planned", parameters + [("at", start.time.description)])
             print(start.words)
         }
@@ -154,9 +155,8 @@ extension MaintenanceCommand {
     private static var zone: ZoneRules? { ZoneRules.local(environment: ProcessInfo.processInfo.environment) }
 
     /// Parses `--at`, and returns the start time with a line that confirms it to the user.
-    private static func start(_ text: String) throws(ValidationError) -> (time: Timestamp, words: String) {
+    private static func start(_ text: String, now: Int64) throws(ValidationError) -> (time: Timestamp, words: String) {
         let zone: ZoneRules? = zone
-        let now: Int64 = Int64(Date().timeIntervalSince1970)
         do throws(StartTime.Refusal) {
             let start: Int64 = try StartTime.parse(text, zone: zone, now: now)
             let words: String = "it starts \((zone ?? .utc).text(of: start)), in \(Words.span(seconds: Double(start - now)))"

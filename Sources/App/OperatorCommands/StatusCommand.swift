@@ -52,9 +52,10 @@ extension ClusterText {
         guard let status = DocumentReader.document(StatusDocument.self, outcomes[0]) else {
             throw StatusUnavailable(node: node, outcome: outcomes[0])
         }
+        let view: ViewDocument? = DocumentReader.document(ViewDocument.self, outcomes[1])
         return ClusterText(
-            status: status, view: DocumentReader.document(ViewDocument.self, outcomes[1]),
-            colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: SystemCalls.wallMilliseconds(),
+            status: status, view: view, colour: .standard(ProcessInfo.processInfo.environment),
+            nowMilliseconds: AskedNode.wallMilliseconds(by: view),
             targets: DocumentReader.document(TargetsDocument.self, outcomes[2]))
     }
 }

@@ -17,7 +17,7 @@ extension WatchCommand {
         func run() throws {
             let detail = try source.get(TargetDetailDocument.self, "/api/v1/target" + Administration.query([("name", target)]))
             let text = TargetDetailText(
-                detail: detail, colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: SystemCalls.wallMilliseconds())
+                detail: detail, colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: try source.wallMilliseconds())
             try output.write(detail, or: text.lines)
         }
     }
@@ -77,6 +77,8 @@ extension WatchCommand {
 struct DocumentSource: ParsableArguments {
     @OptionGroup var options: NodeOptions
     @OptionGroup var web: WebOptions
+
+    func wallMilliseconds() throws -> Int64 { try (web.node() ?? options.node()).wallMilliseconds() }
 
     func get<Document: Decodable>(_ type: Document.Type, _ path: String) throws -> Document {
         let node = try web.node() ?? options.node()

@@ -48,7 +48,7 @@ extension WatchCommand {
         public func run() throws {
             let found = try source.get(TargetsDocument.self, path)
             let text = TargetsText(
-                colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: SystemCalls.wallMilliseconds())
+                colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: try source.wallMilliseconds())
             try output.write(found, or: text.list(found))
         }
 
