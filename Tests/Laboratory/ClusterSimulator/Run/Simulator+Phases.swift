@@ -10,6 +10,7 @@ extension Simulator {
         undisturbedLeader = nil
         phaseNumber += 1
         phaseBegan = now
+        applyDelays = 0
         if trace != nil { trace?("\(now / 1_000)us #\(report.events) phase \(next)") }
         heap.push(.phaseEnds(number: phaseNumber), at: now + duration(of: next))
         switch next {
@@ -48,6 +49,10 @@ extension Simulator {
 
     mutating func phaseEnded(_ number: Int) throws(Violation) {
         guard number == phaseNumber, try !servesTrial() else { return }
+        // A node that replays its log applies one entry after the other, so the delays of those jobs add up.
+        if checkers.liveness.isWaiting, checkers.liveness.freshIndex != nil, applyDelays > 0 {
+            return heap.push(.phaseEnds(number: phaseNumber), at: now + exchange(&applyDelays, with: 0))
+        }
         switch phase {
         case .bootstrapping:
             guard try !losesBootstrap() else { return }

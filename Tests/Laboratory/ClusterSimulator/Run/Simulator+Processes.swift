@@ -243,7 +243,9 @@ extension Simulator {
             let wait = random.around(plan.timing.heartbeat)
             heap.push(.encoded(slot: slot, boot: machines[slot].boot, request), at: now + wait)
         case .run(let job):
-            heap.push(.finished(slot: slot, boot: machines[slot].boot, job), at: now + random.number(from: 0, to: plan.timing.heartbeat))
+            let delay = random.number(from: 0, to: plan.timing.heartbeat)
+            if job.kind == .apply { applyDelays += delay }
+            heap.push(.finished(slot: slot, boot: machines[slot].boot, job), at: now + delay)
         case .divergenceSuspected(let reason):
             // With one view changed by hand, nodes may differ before a majority has told which one is right.
             if planted == nil { try checkers.peerCorrectness.diverged(identity.id, reason) }

@@ -30,6 +30,8 @@ struct Simulator {
     var phase = Phase.forming
     var phaseNumber = 0
     var phaseBegan: Int64 = 0
+    /// How long the jobs that apply entries have been made to wait in this phase, and the phase was not extended for.
+    var applyDelays: Int64 = 0
     /// The plan's scenario, until its assertion was reached.
     var pendingScenario: Scenario?
     /// Of a bootstrap that never became durable.
