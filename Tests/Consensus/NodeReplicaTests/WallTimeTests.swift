@@ -42,10 +42,10 @@ private struct Site {
         _ = cluster.run(for: .milliseconds(300))
     }
 
-    mutating func plan(in wait: Int64, for length: Int64 = 2 * hour) {
+    mutating func plan(in wait: Int64, for length: Int64 = 2 * hour, of subject: MaintenancePlan.Subject = .labels([])) {
         let start = WallTime(milliseconds: cluster.wall + wait)
         let plan = MaintenancePlan(
-            subject: .labels([]), start: start, end: WallTime(milliseconds: start.milliseconds + length), reason: "plan")
+            subject: subject, start: start, end: WallTime(milliseconds: start.milliseconds + length), reason: "plan")
         ask(.changeTargetSet(.plan(plan), ticket: 0))
     }
 
@@ -247,6 +247,17 @@ private struct Site {
         }
         #expect(view.uptime.map { $0.nodes.totals(of: 1, last: 90 * day).noData / day } == (isCorrected ? 0 : 40))
         #expect(view.maintenanceDates.expiredPlans.count == (isCorrected ? 1 : 0))
+    }
+
+    @Test func `a member's plan goes on through a power cut, and so do the rounds`() throws {
+        var site = try Site()
+        site.plan(in: 0, for: 2 * hour, of: .member(NodeID(3)))
+        site.cutPower(for: 90 * minute)
+        try site.start(site.ids)
+        let index = site.cluster.nodes[site.leader]?.snapshot.appliedIndex.rawValue ?? 0
+        site.run(seconds: 5)
+        #expect(site.maintained == 1 && site.cluster.wall - (site.view.wallTime?.milliseconds ?? 0) < 2_000)
+        #expect(site.cluster.nodes[site.leader].map { $0.snapshot.appliedIndex.rawValue - index < 10 } == true)
     }
 
     @Test func `a round corrects no gap while a member runs the former version`() throws {

@@ -62,7 +62,7 @@ public struct MaintenanceDates: Equatable, Sendable {
         if time.millisecondsSince(jumpedAt ?? time) > UncertainGaps.settlingMilliseconds { jumpedAt = nil }
         updateExpiredPlans(of: view.targetSet.schedule, at: round.wallTime)
         if hasStopped { addDeadlines(in: view) }
-        deadlines.removeAll { !$0.maintenance.holds(at: time) }
+        deadlines.removeAll { !$0.applies(in: view, at: time) }
         notePassed(in: view, at: round.wallTime)
         for index in deadlines.indices where deadlines[index].hasPassed && Self.isAhead(deadlines[index].wall, of: round.wallTime) {
             guard deadlines[index].missing(in: view, at: time) == ([], []) else { continue }
@@ -82,11 +82,10 @@ public struct MaintenanceDates: Equatable, Sendable {
 
     private mutating func addDeadlines(in view: ClusterHealthView) {
         guard let time = view.clusterTime, let wall = view.wallTime else { return }
-        let given: [Membership.Maintenance] = view.targetSet.schedule.plans.compactMap(\.given)
         let ofMembers: [Membership.Maintenance?] = (view.membership?.members ?? []).map(\.maintenance)
         let ofRemoved: [Membership.Maintenance?] = (view.uptime?.targets.departed.entries ?? []).map(\.maintenance)
         let ends: [UInt64] = (view.targetSet.maintained.map(\.maintenance) + ofMembers + ofRemoved).compactMap { maintenance in
-            guard let maintenance, maintenance.holds(at: time), !given.contains(maintenance), deadline(of: maintenance) == nil else {
+            guard let maintenance, maintenance.holds(at: time), deadline(of: maintenance) == nil else {
                 return nil
             }
             return maintenance.endMilliseconds
@@ -119,11 +118,11 @@ public struct MaintenanceDates: Equatable, Sendable {
     /// The next step that ends a maintenance whose deadline has passed, or brings back what has ended by a wrong time.
     func step(in view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> MaintenancePlanner.Step? {
         func isOver(_ maintenance: Membership.Maintenance?) -> Bool {
-            guard let maintenance, maintenance.holds(at: time), let deadline = deadline(of: maintenance) else { return false }
+            guard let deadline = maintenance.flatMap(deadline(of:)), deadline.applies(in: view, at: time) else { return false }
             return deadline.hasPassed && !Self.isAhead(deadline.wall, of: wall)
         }
         if let member = view.membership?.members.first(where: { isOver($0.maintenance) }) { return .membership(.maintain(member.id, nil)) }
-        let passed: [Deadline] = deadlines.filter { $0.hasPassed && $0.maintenance.holds(at: time) }
+        let passed: [Deadline] = deadlines.filter { $0.hasPassed && $0.applies(in: view, at: time) }
         var items: [TargetSetChange.Maintained] = []
         for item in passed.isEmpty ? [] : view.targetSet.maintained where isOver(item.maintenance) {
             items.append(TargetSetChange.Maintained(target: item.target, maintenance: nil))
@@ -153,6 +152,12 @@ public struct MaintenanceDates: Equatable, Sendable {
 extension MaintenanceDates.Deadline {
     fileprivate init(endMilliseconds: UInt64, wall: WallTime) {
         self.init(maintenance: Membership.Maintenance(endMilliseconds: endMilliseconds, reason: ""), wall: wall)
+    }
+
+    /// Whether the maintenance still holds by cluster time, and no plan has assigned it. A plan ends its own maintenance, and would assign
+    /// it again and again if a deadline ended it.
+    fileprivate func applies(in view: ClusterHealthView, at time: ClusterTime) -> Bool {
+        maintenance.holds(at: time) && !view.targetSet.schedule.plans.contains { $0.given?.endMilliseconds == maintenance.endMilliseconds }
     }
 
     /// Those who were in the maintenance when the deadline passed, and are in none now.
