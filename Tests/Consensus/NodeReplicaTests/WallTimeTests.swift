@@ -260,6 +260,29 @@ private struct Site {
         #expect(site.cluster.nodes[site.leader].map { $0.snapshot.appliedIndex.rawValue - index < 10 } == true)
     }
 
+    @Test func `a guess moves back when the clock without a date is corrected`() throws {
+        var site = try Site()
+        site.cutPower(for: hour)
+        site.cluster.clockErrors[NodeID(1)] = -1_600_000_000_000
+        site.cluster.clockErrors[NodeID(2)] = 100 * day
+        try site.start([NodeID(1), NodeID(2)])
+        #expect(site.error > 99 * day / minute)
+        site.cluster.clockErrors[NodeID(1)] = 0
+        site.run(seconds: 3)
+        #expect(site.error == 0 && abs(site.history.noData - hour) < minute)
+    }
+
+    @Test func `a follower of the former version does not lead by its own clock`() {
+        var clock = MajorityClock()
+        let now = MonotonicInstant(nanoseconds: 0)
+        let (right, own) = (WallTime(milliseconds: 100 * day), WallTime(milliseconds: 140 * day))
+        clock.told(nil, at: now, own: own)
+        clock.startedLeading()
+        clock.heard(ClockReport(own: right, agreed: right, isGuess: true), from: NodeID(2), sentAt: now, at: now)
+        clock.decide(voters: [NodeID(1), NodeID(2), NodeID(3)], leader: NodeID(1), own: own, lastRound: right, at: now)
+        #expect(clock.agreed?.time(at: now, own: own) == right)
+    }
+
     @Test func `a round corrects no gap while a member runs the former version`() throws {
         let site = try Site()
         var view = site.view

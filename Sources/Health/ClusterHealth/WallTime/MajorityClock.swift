@@ -19,6 +19,10 @@ public struct MajorityClock: Equatable, Sendable {
     private var readings: NodeMap<Reading> = NodeMap()
     /// On a follower, since when the leader's heartbeats have been behind `agreed`.
     private var behindSince: MonotonicInstant?
+    /// Whether `agreed` is only this node's own clock, because the leader tells no time.
+    private var isOwn: Bool = false
+    /// On a leader that has guessed the time, the offset of the last round before the guess. No right clock is before it.
+    private var earliestOffset: Int64?
 
     /// A clock's `offset(at:)`. The clock was read at some time during a heartbeat's round trip, so only a range is known.
     private struct Reading: Equatable, Sendable {
@@ -52,6 +56,7 @@ public struct MajorityClock: Equatable, Sendable {
     public mutating func woke(after duration: Duration) {
         let slept: Int64 = duration.wholeNanoseconds / 1_000_000
         agreed = agreed.map { AgreedTime(offset: $0.offset + slept, isGuess: $0.isGuess) }
+        earliestOffset = earliestOffset.map { $0 + slept }
         readings = NodeMap()
     }
 
@@ -61,7 +66,10 @@ public struct MajorityClock: Equatable, Sendable {
     ///
     /// - Parameter report: nil from a leader of version 2.0, under which each node goes by its own clock.
     public mutating func told(_ report: ClockReport?, at now: MonotonicInstant, own: WallTime) {
-        guard let report else { return agreed = AgreedTime(own, at: now, isGuess: true) }
+        guard let report else {
+            isOwn = true
+            return agreed = AgreedTime(own, at: now, isGuess: true)
+        }
         guard let time = report.agreed, !report.isGuess || agreed?.isGuess != false else { return }
         let told: AgreedTime = AgreedTime(time, at: now, isGuess: report.isGuess)
         let isBehind: Bool = told.offset < (agreed ?? told).offset - AgreedTime.ownClockMilliseconds
@@ -71,12 +79,17 @@ public struct MajorityClock: Equatable, Sendable {
             guard now - since >= Self.backlog else { return }
         }
         behindSince = nil
+        isOwn = false
         agreed = told
     }
 
     // MARK: A leader
 
-    public mutating func startedLeading() { readings = NodeMap() }
+    public mutating func startedLeading() {
+        readings = NodeMap()
+        earliestOffset = nil
+        if exchange(&isOwn, with: false) { agreed = nil }
+    }
 
     /// Takes a member's clock from its reply to a heartbeat. A member that knows the time also tells it to a leader that has just started.
     ///
@@ -109,13 +122,21 @@ public struct MajorityClock: Equatable, Sendable {
             var offset: Int64 = min(max(ownOffset, supported.lowerBound), supported.upperBound)
             if offset != ownOffset, let former = agreed?.offset, abs(former - offset) <= Self.jitterMilliseconds { offset = former }
             agreed = AgreedTime(offset: offset, isGuess: false)
-        } else if agreed == nil {
-            // Take the earliest clock that is not before the last round. A time that is too late would end maintenance, and age the
-            // history.
-            let floor: Int64 = lastRound?.offset(at: now) ?? .min
-            let possible: [Int64] = clocks.filter { $0.offsets.upperBound >= floor }.map { max($0.offsets.lowerBound, floor) }
-            agreed = AgreedTime(offset: possible.min() ?? floor, isGuess: true)
+        } else if agreed?.isGuess != false {
+            guess(from: clocks, floor: earliestOffset ?? lastRound?.offset(at: now) ?? -PackedReader.maximum)
         }
+    }
+
+    /// Takes the earliest clock that is not before `floor`, because a time that is too late would end maintenance, and age the history. An
+    /// existing guess only moves back, as when a time server corrects a clock that had no date.
+    private mutating func guess(from clocks: [Reading], floor: Int64) {
+        earliestOffset = floor
+        let possible: [Reading] = clocks.filter { $0.offsets.upperBound >= floor }
+        guard let former = agreed?.offset else {
+            return agreed = AgreedTime(offset: possible.map { max($0.offsets.lowerBound, floor) }.min() ?? floor, isGuess: true)
+        }
+        guard let earliest = possible.map(\.offsets.upperBound).min(), earliest < former - Self.toleranceMilliseconds else { return }
+        agreed = AgreedTime(offset: earliest, isGuess: true)
     }
 
     /// The offsets that a majority supports: a majority of the clocks is not before the lower bound, and a majority is not after the upper
