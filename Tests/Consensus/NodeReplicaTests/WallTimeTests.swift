@@ -283,6 +283,35 @@ private struct Site {
         #expect(clock.agreed?.time(at: now, own: own) == right)
     }
 
+    @Test(arguments: [2 * hour, 365 * day]) func `a clock that was ahead from the start hides no later power cut`(ahead: Int64) throws {
+        var site = try Site(voters: 1)
+        site.cutPower(for: 0)
+        try site.start(site.ids)
+        site.cluster.wallAhead -= ahead
+        site.run(seconds: 3)
+        site.cutPower(for: 90 * minute)
+        try site.start(site.ids)
+        #expect(abs(site.history.noData - 90 * minute) < minute)
+    }
+
+    @Test func `a slow change to a leader whose clock differs by seconds leaves a gap open to correction`() throws {
+        var site = try Site()
+        site.cutPower(for: minute)
+        site.setClocks(365 * day)
+        try site.start(site.ids)
+        let former = site.leader
+        let others = site.ids.filter { $0 != former }
+        for id in others { site.cluster.clockErrors[id] = 365 * day + 3_000 }
+        site.cluster.cut = [(others[0], others[1]), (others[1], others[0])]
+        site.cluster.kill(former)
+        site.run(seconds: 8)
+        site.cluster.cut = []
+        site.run(seconds: 5)
+        site.setClocks(0)
+        site.run(seconds: 3)
+        #expect(site.error == 0 && site.history.noData < 2 * minute)
+    }
+
     @Test func `a round corrects no gap while a member runs the former version`() throws {
         let site = try Site()
         var view = site.view

@@ -7,8 +7,8 @@
 ///     wallWithout   now   lengths
 ///     100, 465      465   365, 0    the node has booted twice with a clock that is a year ahead
 ///     100, 465      101   1, 0      the clock was corrected
-///     100, 3        3     0, 0      the node has booted twice without a clock
-///     100, 3        103   0, 3      the clock was corrected
+///     100           3     0         the node has booted without a clock
+///     100, 3        103   0, 3      it has booted again, with the right time
 struct UncertainGaps: Equatable, Sendable {
     /// Oldest first.
     private(set) var gaps: [Gap] = []
@@ -26,6 +26,7 @@ struct UncertainGaps: Equatable, Sendable {
 
     /// A gap's length is final when it has not changed for this much running time.
     static let settlingMilliseconds: Int64 = 7 * 86_400_000
+    private static let littleMilliseconds: Int64 = 86_400_000
     private static let maximumCount: Int = 16
 
     init() {}
@@ -46,6 +47,16 @@ struct UncertainGaps: Equatable, Sendable {
                 bytes.pack(number)
             }
         }
+    }
+
+    /// Whether a new gap is uncertain. It is not if the clock is far behind an earlier gap both before and after the new one, because that
+    /// clock has then measured its true length. A clock that was only a little behind counts as right from now on, because the difference
+    /// would otherwise shorten a real gap.
+    mutating func admits(from lastWall: Int64, to wall: Int64) -> Bool {
+        guard let latest = gaps.map(\.wallWithout).max(), latest > lastWall else { return true }
+        guard latest - lastWall <= Self.littleMilliseconds else { return latest - wall <= Self.littleMilliseconds }
+        gaps = []
+        return true
     }
 
     /// Adds a gap that the timelines already have with `length`.

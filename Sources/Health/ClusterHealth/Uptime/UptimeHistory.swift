@@ -272,13 +272,14 @@ public struct UptimeHistory: Equatable, Sendable {
 
     /// - Parameters:
     ///   - milliseconds: how much the round has added to the timelines.
-    ///   - uncertain: the part of that which only the wall clocks have measured, if the round ends an uncertain gap.
-    private mutating func correctGaps(after milliseconds: Int64, from lastWall: Int64, to wall: Int64, uncertain: Int64?) {
+    ///   - part: the part of that which only the wall clocks have measured, if the round ends an uncertain gap.
+    private mutating func correctGaps(after milliseconds: Int64, from lastWall: Int64, to wall: Int64, uncertain part: Int64?) {
         if let last = restart.take() {
             uncertainGaps.add(
                 nodesPosition: last.nodesPosition, targetsPosition: last.targetsPosition, wallWithout: last.wallWithout, length: last.length
             )
         }
+        let uncertain: Int64? = part != nil && uncertainGaps.admits(from: lastWall, to: wall) ? part : nil
         let certain: Int64 = milliseconds - (uncertain ?? 0)
         uncertainGaps.advance(by: certain, to: nodes.timeline.now)
         if let uncertain {

@@ -6,7 +6,7 @@ import RaftCore
 public enum ClockChange: UInt32, CaseIterable, Sendable {
     /// Only the wall clocks can tell how much time has passed since the previous round, as after a restart of all nodes.
     case uncertainGap = 1
-    /// The wall clocks were set.
+    /// The wall clocks were set, or may have been during a gap that a monotonic clock has measured.
     case step = 2
     /// The round's `unwatched` is a gap that ended earlier, and whose length a step of the clocks has revealed.
     case lateGap = 3
@@ -31,9 +31,9 @@ extension HealthRound {
         guard view.member(below: FeatureLevel.majorityTime) == nil else { return }
         if !isGapMeasured || (jump < Self.suspectStepMilliseconds && view.maintenanceDates.jumpedAt == nil) {
             clockChange = .uncertainGap
-        } else if abs(jump) > UptimeHistory.longestLeaderChange {
+        } else if abs(jump) > UptimeHistory.longestLeaderChange || unwatched != nil {
             clockChange = .step
-        } else if unwatched == nil, let late = view.uptime?.untoldGap(before: lastWall) {
+        } else if let late = view.uptime?.untoldGap(before: lastWall) {
             clockChange = .lateGap
             unwatched = late
         }
