@@ -312,6 +312,17 @@ private struct Site {
         #expect(site.error == 0 && site.history.noData < 2 * minute)
     }
 
+    @Test func `a plan that returns leaves out the target that was taken out of it`() throws {
+        var site = try Site(voters: 1)
+        site.plan(in: 0)
+        site.ask(.changeTargetSet(.end(.target("t0"), onlyPlans: false), ticket: 0))
+        for (error, maintained) in [(0, 49), (day, 0), (0, 49)] {
+            site.setClocks(error)
+            site.run(seconds: 3)
+            #expect(site.maintained == maintained)
+        }
+    }
+
     @Test func `a round corrects no gap while a member runs the former version`() throws {
         let site = try Site()
         var view = site.view

@@ -63,7 +63,12 @@ public struct MaintenancePlanner: Equatable, Sendable {
             return keepsWaiting ? plan : advance(plan, in: view, time: time, wall: wall)
         }
         let running: [MaintenancePlan] = after.plans.filter { $0.given != nil }.sorted { $0.end > $1.end }
-        after.exemptions.removeAll { exemption in !running.contains { $0.start <= exemption.start } }
+        // A plan that has expired may return, and must then leave out the same targets.
+        let expired: [MaintenancePlan] = view.maintenanceDates.expiredPlans + targetSet.schedule.plans.filter { $0.end <= wall }
+        after.exemptions.removeAll { exemption in
+            !running.contains { $0.start <= exemption.start }
+                && !expired.contains { $0.start <= exemption.start && exemption.start < $0.end }
+        }
 
         for member in members {
             let current: Membership.Maintenance? = member.maintenance.flatMap { $0.holds(at: time) ? $0 : nil }
