@@ -24,8 +24,8 @@ public struct RecordFile {
     private var openedInode: ino_t?
     /// The inode and modification time of a damaged file. Such a file stays closed until it is replaced, so that somebody can rescue it.
     private var damaged: [Int]?
-    /// The events about lost data that the next write will add.
-    private var losses: [RecordedEvent] = []
+    /// The texts of the events about lost data that the next write will add.
+    private var losses: [String] = []
     /// The wall-clock time at the last call of `write`.
     private var lastTime: Int64?
     /// Since when the write-ahead log has had events that no checkpoint has copied yet.
@@ -58,20 +58,22 @@ public struct RecordFile {
     /// Writes `rows`, opening the file if needed, and deletes events that are too old or exceed the size limit. Without rows, it usually
     /// writes nothing.
     ///
+    /// - Parameter isTimeKnown: false while `now` is only this machine's clock. The events about lost data then wait for the first rows.
     /// - Returns: whether the rows are in the record.
     @discardableResult
-    public mutating func write(_ rows: [EventRow], toldThrough: LogIndex? = nil, now: Int64) -> Bool {
+    public mutating func write(_ rows: [EventRow], toldThrough: LogIndex? = nil, now: Int64, isTimeKnown: Bool = true) -> Bool {
         guard damaged == nil || damaged != version else { return false }
         if status?.st_ino != openedInode { table = nil }
         do {
             let hasRoom: Bool = hasRoom
-            if table == nil, hasRoom || status != nil { try open(now: now) }
+            if table == nil, hasRoom || status != nil { try open() }
             if let table {
                 // Leave room for the write-ahead log and for the next transaction.
                 let limit: Int64 = maximumBytes - max(1 << 20, maximumBytes / 16)
                 if try trustsClock(now, table) { try table.expire(before: now - retentionMilliseconds) }
                 try table.shrink(toBytes: limit, now: now)
-                let all: [EventRow] = hasRoom ? EventRow.rows(of: losses) + rows : []
+                let gaps: [RecordedEvent] = losses.map { RecordedEvent(.gap, $0, at: rows.map(\.event.at).reduce(now, min)) }
+                let all: [EventRow] = hasRoom && (isTimeKnown || !rows.isEmpty) ? EventRow.rows(of: gaps) + rows : []
                 for start in stride(from: 0, to: all.count, by: Self.rowsPerTransaction) {
                     let told: Int64? = toldThrough.map { Int64(clamping: $0.rawValue) }
                     try table.append(all[start...].prefix(Self.rowsPerTransaction), told: told, now: now)
@@ -107,7 +109,7 @@ public struct RecordFile {
 
     public mutating func close() { table = nil }
 
-    private mutating func open(now: Int64) throws {
+    private mutating func open() throws {
         // Create the file with access for its owner only, because the targets' error responses in it are meant only for users of the admin
         // socket. An error is ignored here, because SQLite reports it when it opens the file.
         let descriptor: Int32 = unsafe Glibc.open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -117,8 +119,8 @@ public struct RecordFile {
         openedInode = status?.st_ino
         damaged = nil
         toldThrough = try opened.value(of: .told).map { LogIndex(UInt64($0)) }
-        if opened.hasLostWrites { losses = [RecordedEvent(.gap, "node \(node) may have lost its last events before a crash", at: now)] }
-        if opened.isNew, isExpected { losses = [RecordedEvent(.gap, "node \(node) has no record of the time before this", at: now)] }
+        if opened.hasLostWrites { losses = ["node \(node) may have lost its last events before a crash"] }
+        if opened.isNew, isExpected { losses = ["node \(node) has no record of the time before this"] }
         isExpected = true
         try opened.checkpoint()
     }

@@ -94,6 +94,13 @@ final class RecordFileTests {
         #expect(file.page(EventQuery(), names: []).thinned != nil)
     }
 
+    @Test func `a lost record is not dated by a clock that nobody has confirmed`() throws {
+        restart()
+        file.write([], now: 100 * day, isTimeKnown: false)
+        write([RecordedEvent(.node, "started", at: day)], now: day + 2_000)
+        #expect(events(of: nil).map(\.at) == [day, day])
+    }
+
     @Test func `nothing expires for seven running days after a jump of the clock, also across a restart`() {
         write([RecordedEvent(.command, "old", at: day)], now: day)
         for now in [41 * day, day + 20_000, 41 * day] { write([RecordedEvent(.node, "new", at: now)], now: now) }

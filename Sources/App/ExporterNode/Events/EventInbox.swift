@@ -48,8 +48,7 @@ final class EventInbox: Sendable {
         state = Mutex(Content(steps: [Step(snapshot: snapshot, entries: [], isReplay: true)]))
     }
 
-    /// Now, by the cluster's wall time.
-    var wall: WallTime { SystemClock.moment().wall(by: state.withLock { $0.agreedTime }) }
+    var agreedTime: AgreedTime? { state.withLock { $0.agreedTime } }
 
     /// Adds events that this machine's clock has dated.
     func add(_ events: [RecordedEvent]) {

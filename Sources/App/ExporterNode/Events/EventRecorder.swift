@@ -38,7 +38,7 @@ actor EventRecorder: Service {
         self.problemChanged = problemChanged
         disk = RecordDisk(
             configuration.events, directory: configuration.storagePath, member: configuration.cluster.member,
-            hasRunBefore: inbox.hasRunBefore, wall: { inbox.wall })
+            hasRunBefore: inbox.hasRunBefore, agreedTime: { inbox.agreedTime })
         log = EventLog(logger)
     }
 

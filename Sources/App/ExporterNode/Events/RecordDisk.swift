@@ -2,6 +2,7 @@ import ClusterHealth
 import EventRecord
 import ExporterConfiguration
 import HostCollectors
+import NodeReplica
 import RaftCore
 import StatusDocuments
 import Synchronization
@@ -9,7 +10,7 @@ import Synchronization
 /// Reads and writes the file of recorded events on a separate thread, with a timeout, so that a hung disk blocks no caller for long.
 final class RecordDisk: Sendable {
     let member: String
-    private let wall: @Sendable () -> WallTime
+    private let agreedTime: @Sendable () -> AgreedTime?
     private let lane: BlockingLane = BlockingLane(name: "events", timeout: .milliseconds(1_500))
     /// The file of recorded events. Only the thread of `lane` takes this lock.
     private let file: Mutex<RecordFile>
@@ -29,13 +30,13 @@ final class RecordDisk: Sendable {
     /// The most attempts that `flush` makes while `lane` is busy with another call. The attempts are 20 ms apart.
     private static let maximumAttempts: Int = 40
 
-    /// - Parameter wall: returns the time by which events expire.
+    /// - Parameter agreedTime: returns the cluster's time, by which events expire.
     init(
         _ settings: NodeConfiguration.Events, directory: String, member: String, hasRunBefore: Bool,
-        wall: @escaping @Sendable () -> WallTime
+        agreedTime: @escaping @Sendable () -> AgreedTime?
     ) {
         self.member = member
-        self.wall = wall
+        self.agreedTime = agreedTime
         file = Mutex(
             RecordFile(
                 directory: directory, retentionMilliseconds: settings.retention.wholeNanoseconds / 1_000_000,
@@ -76,12 +77,16 @@ final class RecordDisk: Sendable {
 
     private func work<Value: Sendable>(_ body: @Sendable (inout RecordFile) -> Value) -> Value {
         let taken: State = state.withLock { exchange(&$0, with: State(problem: $0.problem, toldThrough: $0.toldThrough)) }
-        let now: Int64 = wall().milliseconds
+        let agreed: AgreedTime? = agreedTime()
+        let now: Int64 = SystemClock.moment().wall(by: agreed).milliseconds
         let gap: [RecordedEvent] =
             taken.lost == 0
             ? [] : [RecordedEvent(.gap, "node \(member) could not record \(Words.number(taken.lost)) of its earlier events", at: now)]
         let (isWritten, value, problem): (Bool, Value, String?) = file.withLock { file in
-            (file.write(taken.rows + EventRow.rows(of: gap), toldThrough: taken.toldThrough, now: now), body(&file), file.problem)
+            (
+                file.write(taken.rows + EventRow.rows(of: gap), toldThrough: taken.toldThrough, now: now, isTimeKnown: agreed != nil),
+                body(&file), file.problem
+            )
         }
         state.withLock { state in
             state.problem = problem
