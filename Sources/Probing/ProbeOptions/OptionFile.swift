@@ -19,6 +19,7 @@ public final class OptionFile {
     var texts: [String: String] = [:]
     var sectionsLeft = 100_000
     private let directory: String?
+    private let snapshot: FileSnapshot?
     private var contents: [String: Result<[UInt8], ListProblem>] = [:]
     private var referencedBytes: Int = 0
 
@@ -33,10 +34,12 @@ public final class OptionFile {
     /// - Parameters:
     ///   - directory: where relative paths in the file begin; nil for the working directory.
     ///   - environment: for `proxy_from_environment`.
-    public init(path: String, directory: String? = nil, environment: [String: String] = [:]) {
+    ///   - snapshot: the content to use for the files that it has. Other files are read from the disk.
+    public init(path: String, directory: String? = nil, environment: [String: String] = [:], snapshot: FileSnapshot? = nil) {
         self.path = path
         self.directory = directory
         self.environment = environment
+        self.snapshot = snapshot
     }
 
     /// The mapping at the top of the file.
@@ -82,8 +85,9 @@ public final class OptionFile {
     public func depend(on path: String) { stamps.append(FileStamp(path: path)) }
 
     private func read(_ path: String, limit: Int, used: Int = 0) throws(ListProblem) -> [UInt8] {
-        depend(on: path)
+        stamps.append(snapshot?.stamp(of: path) ?? FileStamp(path: path))
         do {
+            if let bytes = try snapshot?.bytes(of: path, maximumBytes: limit, usedBytes: used) { return bytes }
             return try ListFile.bytes(path, maximumBytes: limit, usedBytes: used)
         } catch {
             // Drop the advice after the semicolon, because it is about target files.

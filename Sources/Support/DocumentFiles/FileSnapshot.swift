@@ -35,6 +35,15 @@ public struct FileSnapshot: Sendable {
         return try ListFile.decoded(content.get())
     }
 
+    /// The content of a file, as `ListFile.bytes` returns it. Nil if the file is not among the snapshot's.
+    public func bytes(of path: String, maximumBytes: Int, usedBytes: Int) throws(ListProblem) -> [UInt8]? {
+        guard let bytes = try contents[path]?.get() else { return nil }
+        guard bytes.count <= maximumBytes - usedBytes else { throw ListFile.tooLarge(maximum: maximumBytes, used: usedBytes) }
+        return bytes
+    }
+
+    public func stamp(of path: String) -> FileStamp? { stamps.first { $0.path == path } }
+
     /// Whether each file has the content that it has in `whole`, or the beginning of that, as while the same content is written again.
     func isBeginning(of whole: FileSnapshot) -> Bool {
         contents.count == whole.contents.count

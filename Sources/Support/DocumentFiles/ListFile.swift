@@ -75,10 +75,13 @@ public enum ListFile {
         } catch {
             switch error {
             case .failed(let code): throw ListProblem(text: "cannot be read: \(fileReason(code))")
-            case .tooLarge:
-                throw ListProblem(text: "is too large: the limit is \(maximum) bytes" + (used > 0 ? " for all files together" : ""))
+            case .tooLarge: throw tooLarge(maximum: maximum, used: used)
             }
         }
+    }
+
+    static func tooLarge(maximum: Int, used: Int) -> ListProblem {
+        ListProblem(text: "is too large: the limit is \(maximum) bytes" + (used > 0 ? " for all files together" : ""))
     }
 
     /// Checks that a file's content is UTF-8 text, and drops a byte-order mark. No text has a zero byte, but UTF-16 has many.

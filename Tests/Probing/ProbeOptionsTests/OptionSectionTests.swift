@@ -1,3 +1,5 @@
+import DocumentFiles
+import Foundation
 import RegularExpressions
 import Testing
 
@@ -58,6 +60,18 @@ struct OptionSectionTests {
         let proxy = try HTTPClientOptions(file.root(text: "proxy_from_environment: true")).proxy
         #expect([proxy.http?.revealed, proxy.https?.revealed, proxy.noProxy] == [nil, "p:1", "lan"])
         #expect(try HTTPClientOptions(file.root(text: "{}")).proxy == ProxyOptions())
+    }
+
+    @Test func `files are parsed as a snapshot has them, although they are being written again`() throws {
+        let paths = ["options", "token"].map { FileManager.default.temporaryDirectory.appending(path: "\($0)-\(UUID())").path }
+        defer { for path in paths { try? FileManager.default.removeItem(atPath: path) } }
+        try "bearer_token_file: \(paths[1])".write(toFile: paths[0], atomically: true, encoding: .utf8)
+        try "hunter".write(toFile: paths[1], atomically: true, encoding: .utf8)
+        let stamps = paths.map(FileStamp.init(path:))
+        let file = OptionFile(path: paths[0], snapshot: FileSnapshot(paths: paths))
+        for path in paths { try "".write(toFile: path, atomically: true, encoding: .utf8) }
+        #expect(try HTTPClientOptions(file.root()).authorization?.revealed == "Bearer hunter")
+        #expect(file.stamps == stamps, "so the next poll sees the change")
     }
 
     @Test func `an echoed secret is masked, also when it is cut`() {

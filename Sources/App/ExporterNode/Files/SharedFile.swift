@@ -92,13 +92,13 @@ final class SharedFile<Content: SharedContent>: Sendable {
     func poll() {
         files.withLock { files in
             let paths: [String] = files.paths
-            if !paths.isEmpty, files.changes.poll(paths: { paths }) != nil { _ = read(&files) }
+            if !paths.isEmpty, let snapshot = files.changes.poll(paths: { paths }) { _ = read(&files, from: snapshot) }
         }
     }
 
-    private func read(_ files: inout Files) -> ConfigurationErrors? {
+    private func read(_ files: inout Files, from snapshot: FileSnapshot? = nil) -> ConfigurationErrors? {
         guard let path else { return nil }
-        let file: OptionFile = OptionFile(path: path, environment: ProcessInfo.processInfo.environment)
+        let file: OptionFile = OptionFile(path: path, environment: ProcessInfo.processInfo.environment, snapshot: snapshot)
         defer {
             files.paths = file.stamps.map(\.path)
             files.changes.didRead(file.stamps)
