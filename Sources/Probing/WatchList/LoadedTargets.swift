@@ -32,14 +32,19 @@ public struct LoadedTargets: Equatable, Sendable {
     /// The digests of the lists that the files can stand for.
     public var digests: [ListDigest] { ([list] + formerLists).map(\.digest) }
 
+    /// Whether the files are templates, with no target of the user's.
+    public var isOnlyTemplate: Bool { !templates.isEmpty && list.targets.count <= examples.count }
+
     /// What `FileMemory` needs to know about the files, whose list is `list`.
     public func reading(of list: TargetList, formerReadings: [ListDigest]) -> FileReading {
-        FileReading(list, formerReadings: formerReadings, templates: templates.map(NameKey.of), examples: examples)
+        FileReading(
+            list, latest: list.digest == self.list.digest ? nil : self.list, formerReadings: formerReadings,
+            templates: templates.map(NameKey.of), examples: examples)
     }
 
     /// Whether the files are only a template, which would replace real targets. It must not, even without `--watch.protect`.
     public func isTemplate(replacing targetSet: TargetSet, of node: NodeID) -> Bool {
-        guard !templates.isEmpty, list.targets.count <= examples.count else { return false }
+        guard isOnlyTemplate else { return false }
         let isEdit: Bool = [targetSet.files[node], targetSet.list?.digest].allSatisfy { $0?.differs(from: list.digest) == true }
         return isEdit && !targetSet.listedTargets.isEmpty
     }

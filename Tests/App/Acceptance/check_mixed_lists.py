@@ -4,7 +4,7 @@ import os
 import subprocess
 
 import pytest
-from programs import ROOT, eventually
+from programs import HOST, ROOT, eventually
 from target_files import TEMPLATE, FiledCluster, groups
 
 
@@ -67,6 +67,35 @@ def test_an_edit_of_the_template_stays_held_through_the_upgrade(cleanup, tmp_pat
     upgrade(cluster, "a", binary)
     cluster.wait_for_finding("list_held", "would remove 2 targets (tb and tc)")
     assert cluster.active() == "abc"
+
+
+def test_a_file_from_before_the_upgrade_is_known_under_its_masked_names(cleanup, tmp_path, binary, former):
+    def wait_for_keys(count, *names):
+        def check():
+            targets = list(cluster.targets())
+            assert (len(targets), [name for name in targets if name.startswith("t")]) == (count + len(names), list(names))
+        eventually(check, pause=0.2)
+
+    def wait_for_report(name):
+        """Unlike `wait_until_equal`, this does not rewrite the file, which would give the target a name."""
+        def check():
+            metrics = cluster.metrics(name)
+            assert (metrics.get("quorum_target_list_differs"), metrics.get("quorum_target_list_held")) == (0, 0)
+        eventually(check, pause=0.2)
+    keyed = f"- {{targets: ['http://{HOST}:1/Hush0c3bc440fa88ea12eaa4456161'], labels: {{module: http_2xx}}}}\n"
+    cluster = FiledCluster(cleanup, tmp_path, former, first="a")
+    for name in "abc":
+        cluster.replace(f"{name}.yml", groups("a") + keyed)
+    wait_for_keys(1, "ta")
+    for name in "abc":
+        wait_for_report(name)
+    for name in "abc":
+        upgrade(cluster, name, binary)
+        wait_for_report(name)
+    cluster.write("a", "a")
+    wait_for_keys(0, "ta")
+    cluster.replace("b.yml", groups("ax") + keyed)
+    wait_for_keys(0, "ta", "tx")
 
 
 def test_the_former_version_refuses_the_example_for_kubernetes(former):

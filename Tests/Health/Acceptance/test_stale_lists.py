@@ -10,6 +10,7 @@ from programs import HOST, eventually, request
 
 SIXTY = f"- targets: {json.dumps([f'{HOST}:{port}' for port in range(1, 61)])}\n  labels: {{module: tcp_connect}}\n"
 ONE_MORE = f"- targets: ['http://{HOST}:1/?token=hush']\n  labels: {{module: http_2xx, member: shop}}\n"
+TEST_TARGET = f"- {{targets: ['http://{HOST}:9/'], labels: {{module: http_2xx}}}}\n"
 TEMPLATE = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change on any machine reaches the whole cluster.\n"
 
 
@@ -157,12 +158,14 @@ def test_a_file_without_a_list_removes_no_target(tmp_path, start_cluster, flags)
     wait_for_count(cluster, 0)
 
 
-@pytest.mark.parametrize(("edit", "count"), [(TEMPLATE + SIXTY, 60), (TEMPLATE + "[]\n", 0)], ids=["targets", "none"])
-def test_the_guides_test_target_can_be_replaced(tmp_path, start_cluster, edit, count):
+@pytest.mark.parametrize(("first", "edit", "count"), [(TEST_TARGET, TEMPLATE + SIXTY, 60), (ONE_MORE, "[]\n", 0)], ids=["targets", "none"])
+def test_an_edit_applies_after_the_guides_test_target_was_deleted(tmp_path, start_cluster, first, edit, count):
     file = tmp_path / "targets.yml"
-    file.write_text(TEMPLATE + ONE_MORE)
+    file.write_text(TEMPLATE + first)
     cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", names="a")
     wait_for_count(cluster, 1)
+    file.write_text(TEMPLATE)
+    assert "would remove 1 target" in finding(cluster, "list_held")
     file.write_text(edit)
     wait_for_count(cluster, count)
 

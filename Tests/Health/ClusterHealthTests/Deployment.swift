@@ -11,6 +11,7 @@ struct Deployment {
     var cluster: TargetSetFixture
     var machines: [Machine]
     var leaderLevel: UInt32 = FeatureLevel.own
+    var maximumTargets: Int = TargetList.maximumTargets
 
     struct Machine {
         var file: FileReading?
@@ -65,6 +66,15 @@ struct Deployment {
         try settle()
     }
 
+    mutating func importTargets(_ text: String) {
+        var change = TargetSetChange()
+        change.added = Self.list(text).targets
+        cluster.apply(TargetSetRound(change: change))
+        change = TargetSetChange()
+        change.listings = text.map { TargetSetChange.Listed(target: cluster.id(String($0)), listing: TargetListing(sources: 1)) }
+        cluster.apply(TargetSetRound(change: change))
+    }
+
     mutating func stop(_ member: Int) throws {
         machines[member].isRunning = false
         machines[member].decision = nil
@@ -100,7 +110,8 @@ struct Deployment {
             view.rows[id]?.isUp = machine.isRunning
             view.rows[id]?.reachableSince = nil
         }
-        let situation = FileSituation(of: cluster.voters[member], in: view, leader: cluster.voters[(member + 1) % machines.count])
+        var situation = FileSituation(of: cluster.voters[member], in: view, leader: cluster.voters[(member + 1) % machines.count])
+        situation.maximumTargets = maximumTargets
         if let decision = machines[member].decision, let decided = machines[member].decided, decided == (file, situation) {
             return decision.edit
         }

@@ -104,6 +104,137 @@ import Testing
         #expect(site.held[2] == (hasChanged ? "-b -c" : ""))
     }
 
+    @Test(arguments: [[2], [3, 4]], ["a", "ad"])
+    func `edits found at the start do not undo an operator's rollback`(stopped: [Int], last: String) throws {
+        var site = try Deployment(members: stopped.count * 2 + 1)
+        let all = Array(site.machines.indices)
+        for member in stopped { try site.stop(member) }
+        try site.write(FileReading(Deployment.list("a")), to: all)
+        try site.apply("abc")
+        try site.write(FileReading(Deployment.list(last)), to: all)
+        let before = site.active
+        for member in stopped + stopped {
+            try site.stop(member)
+            try site.start(member)
+            #expect(site.active == before && before.hasPrefix("abc") && site.held[member] == "-b -c")
+        }
+    }
+
+    @Test func `a deployment that restarts all nodes at once takes effect after a hotfix`() throws {
+        var site = try Deployment()
+        try site.apply("abcx")
+        for member in 0..<3 { try site.stop(member) }
+        try site.write("abd", to: 0, 1, 2)
+        for member in 0..<3 { try site.start(member) }
+        #expect(site.active == "abdx" && site.held == ["", "", ""])
+    }
+
+    @Test(arguments: [true, false]) func `a new name is added once it is no rename any more`(isByOperator: Bool) throws {
+        var site = try Deployment(withFiles: 1)
+        try site.apply("abcx")
+        try site.write("1bc", to: 0)
+        #expect(site.active == "abcx" && site.held[0] == "-a +1")
+        if isByOperator { try site.apply("bcx") } else { try site.write("1abc", to: 0) }
+        #expect(site.active == (isByOperator ? "1bcx" : "1abcx") && site.held[0] == "")
+    }
+
+    @Test func `a new name that has come and gone while its node was stopped does not return`() throws {
+        var site = try Deployment()
+        try site.apply("abcx")
+        try site.write("1bc", to: 2)
+        try site.stop(2)
+        try site.write("1bc", to: 0, 1)
+        try site.write("bc", to: 0, 1)
+        try site.start(2)
+        #expect(site.active == "bcx")
+    }
+
+    @Test func `an old copy that changes a removed target does not bring it back`() throws {
+        var site = try Deployment()
+        try site.write("ab", to: 0)
+        try site.write("abC", to: 1)
+        try site.write("abCd", to: 1)
+        #expect(site.active == "abd" && site.held[1] == "+c")
+    }
+
+    @Test func `a replaced token waits like a new name`() throws {
+        func reading(_ token: String) throws -> FileReading {
+            let address = "https://shop.example/?token=" + token
+            let target = Target(name: try #require(MaskedName(address)).text(), address: address)
+            return FileReading(TargetList(Deployment.list("a").targets + [target]))
+        }
+        var site = try Deployment()
+        let (old, new) = (try reading("old"), try reading("new"))
+        try site.write(old, to: [0])
+        try site.write(old, to: [1, 2])
+        site.cluster.put(TargetList(old.list.targets + Deployment.list("x").targets), from: "m1")
+        try site.write(new, to: [0, 1])
+        #expect(site.active == Deployment.text(old.list.targets) + "x")
+        try site.write(new, to: [2])
+        #expect(site.active == Deployment.text(new.list.targets) + "x")
+    }
+
+    /// The files give `abc` under the former version. This version has another name for `a`, and makes the further target `f` of them.
+    private static func upgraded() throws -> Deployment {
+        var site = try Deployment()
+        try site.write(FileReading(Deployment.list("abc"), latest: Deployment.list("1bcf")), to: [0, 1, 2])
+        #expect(site.active == "abc" && site.held == ["", "", ""])
+        return site
+    }
+
+    @Test func `an edit removes a target that an operator's list has renamed since the upgrade`() throws {
+        var site = try Self.upgraded()
+        try site.apply("1bcdf")
+        #expect(site.held == ["", "", ""])
+        try site.write("bc", to: 0, 1, 2)
+        #expect(site.active == "bcd")
+    }
+
+    @Test func `an old copy from before the upgrade brings no target back under its new name`() throws {
+        var site = try Self.upgraded()
+        try site.write("bc", to: 0)
+        try site.write("1bcfx", to: 1)
+        #expect(site.active == "bcx" && site.held[1] == "")
+    }
+
+    @Test func `the new names of an upgrade take effect when edited files agree`() throws {
+        var site = try Self.upgraded()
+        try site.apply("abcx")
+        try site.write("1bcdf", to: 0, 1)
+        #expect(site.active == "abcdx" && site.held[0] == "-a +1")
+        try site.write("1bcdf", to: 2)
+        #expect(site.active == "1bcdfx")
+    }
+
+    @Test(arguments: ["", "ij"]) func `additions without room wait for the edit's removals`(imported: String) throws {
+        var site = try Deployment()
+        if !imported.isEmpty { site.importTargets(imported) }
+        site.maximumTargets = 5 + imported.count
+        try site.apply("abcx")
+        try site.write("ade", to: 0, 1)
+        #expect(site.active == "abcx" && site.held[0] == "-b -c +d +e")
+        try site.write("ade", to: 2)
+        #expect(site.active == "adex" && site.held == ["", "", ""])
+    }
+
+    @Test(arguments: ["a", "ab"]) func `an empty list after the template removes a single target`(list: String) throws {
+        var site = try Deployment(list, members: 1)
+        try site.write(Self.template(), to: [0])
+        try site.write("", to: 0)
+        #expect(site.active == (list == "a" ? "" : list))
+        guard list == "a" else { return }
+        for text in ["xy", "y"] { try site.write(text, to: 0) }
+        #expect(site.active == "y" && site.held[0] == "")
+    }
+
+    @Test func `real targets replace the test target of the guides although its line was deleted first`() throws {
+        var site = try Deployment("", members: 1)
+        try site.write(FileReading(TargetList([Target(name: "t", address: "http://a.example:9/")])), to: [0])
+        try site.write(Self.template(), to: [0])
+        try site.write("xy", to: 0)
+        #expect(site.active == "xy" && site.held[0] == "")
+    }
+
     @Test func `a returning node does not undo what an operator has applied after the agreement`() throws {
         var site = try Deployment()
         try site.write("abcd", to: 2)
@@ -204,12 +335,7 @@ import Testing
 
     @Test func `imported targets are neither held nor listed`() throws {
         var site = try Deployment()
-        var change = TargetSetChange()
-        change.added = Deployment.list("ij").targets
-        site.cluster.apply(TargetSetRound(change: change))
-        change = TargetSetChange()
-        change.listings = ["i", "j"].map { TargetSetChange.Listed(target: site.cluster.id($0), listing: TargetListing(sources: 1)) }
-        site.cluster.apply(TargetSetRound(change: change))
+        site.importTargets("ij")
         try site.write("ab", to: 0)
         try site.write("abcd", to: 1)
         #expect(site.active == "abd" && site.held == ["", "", ""])

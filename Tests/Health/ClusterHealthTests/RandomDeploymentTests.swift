@@ -20,6 +20,12 @@ import Testing
         var unused = Array("defghijklmnopqrs")
         var hotfixes = Array("uvwxy")
         var story: [String] = []
+        /// The names that an operator's rollback has removed.
+        var rolledBack: Set<String> = []
+        /// Whether somebody else has changed the list since each member's last look.
+        var hasMissedChange: [Bool]
+        /// Whether each member's files are still an edit that it has found at a start, after such a change.
+        var isLate: [Bool]
 
         init(seed: UInt64) throws {
             random = RandomSource(seed: seed)
@@ -27,6 +33,8 @@ import Testing
             site = try Deployment(members: members)
             deployed = Array(repeating: 0, count: members)
             read = Array(repeating: ["abc"], count: members)
+            hasMissedChange = Array(repeating: false, count: members)
+            isLate = hasMissedChange
         }
 
         mutating func number(below bound: Int) -> Int { Int(random.number(below: UInt64(bound))) }
@@ -55,7 +63,12 @@ import Testing
         mutating func look(_ member: Int) {
             guard site.machines[member].isRunning else { return }
             let file = versions[deployed[member]]
-            if read[member].last != file { read[member].append(file) }
+            if read[member].last != file {
+                read[member].append(file)
+                let isReported = site.cluster.view.targetSet.files[site.cluster.voters[member]] == Deployment.list(file).digest
+                isLate[member] = site.machines[member].decision == nil && hasMissedChange[member] && !isReported
+            }
+            hasMissedChange[member] = false
             if let edit = site.decide(member) { inFlight.append((member, file, edit)) }
         }
 
@@ -65,10 +78,12 @@ import Testing
             try site.send(command.edit)
             guard site.active != before else { return }
             story.append("\(command.member) makes \(site.active)")
+            for member in read.indices { hasMissedChange[member] = member != command.member }
             let (old, new, file) = (names(before), names(site.active), names(command.file))
             let own = read[command.member]
             let isShared = read.indices.contains { $0 != command.member && read[$0].contains(command.file) }
             for (name, target) in old where new[name] != target {
+                try #require(!isLate[command.member], "an edit found at a start has decided about \(name): \(story)")
                 try #require(new[name] == file[name], "\(name) is not as the file has it: \(story)")
                 try #require(own.contains { names($0)[name] != file[name] }, "no edit has touched \(name): \(story)")
                 try #require(own.contains(before) || isShared, "one old copy has decided about \(name): \(story)")
@@ -90,14 +105,32 @@ import Testing
             let active = names(site.active)
             let history = versions.map(names)
             for member in read.indices where site.machines[member].isRunning {
-                for name in history[deployed[member]].keys where !"12".contains(name) {
+                for name in history[deployed[member]].keys where !"12".contains(name) && !rolledBack.contains(name) {
                     let wasDropped = history.drop { $0[name] == nil }.contains { $0[name] == nil }
                     try #require(wasDropped || active[name] != nil, "\(name) is not monitored: \(story)")
                 }
             }
         }
 
-        mutating func step(withHotfixes: Bool) throws {
+        mutating func apply(_ text: String) {
+            let before = site.active
+            rolledBack.formUnion(names(before).keys.filter { names(text)[$0] == nil })
+            site.cluster.pass(seconds: 1)
+            site.cluster.put(Deployment.list(text), from: "m1")
+            if site.active != before { hasMissedChange = read.map { _ in true } }
+            story.append("an operator makes \(site.active)")
+        }
+
+        /// A new version reaches all machines, and an operator goes back to the list from before.
+        mutating func rollBack() throws {
+            let before = site.active
+            writeVersion()
+            for member in read.indices { deploy(versions.count - 1, to: member) }
+            try settle()
+            apply(before)
+        }
+
+        mutating func step(withHotfixes: Bool, withRollbacks: Bool) throws {
             let member = number(below: read.count)
             switch number(below: 12) {
             case 0, 1: writeVersion()
@@ -116,9 +149,9 @@ import Testing
                 if runs { try site.stop(member) } else { site.machines[member].isRunning = true }
                 story.append("\(member) \(runs ? "stops" : "starts")")
             case 9 where withHotfixes && !hotfixes.isEmpty:
-                site.cluster.pass(seconds: 1)
-                site.cluster.put(Deployment.list(site.active + [hotfixes.removeFirst()]), from: "m1")
-                story.append("an operator makes \(site.active)")
+                let text = site.active + [hotfixes.removeFirst()]
+                apply(text)
+            case 10 where withRollbacks: try rollBack()
             default:
                 try settle()
                 try checkNewTargets()
@@ -126,14 +159,15 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<3) func `a new target is monitored, and one leaves only by an edit`(batch: UInt64) throws {
+    @Test(arguments: 0..<5) func `a new target is monitored, and one leaves only by an edit`(batch: UInt64) throws {
         for seed in batch * 40..<batch * 40 + 40 {
             var run = try Run(seed: seed)
-            for _ in 0..<50 { try run.step(withHotfixes: seed % 2 == 0) }
+            for _ in 0..<50 { try run.step(withHotfixes: seed % 2 == 0, withRollbacks: batch >= 3) }
             let hasDeadMember = seed % 3 == 0
             if hasDeadMember { try run.site.stop(0) }
             let survivors = run.read.indices.dropFirst(hasDeadMember ? 1 : 0)
             for member in survivors { run.site.machines[member].isRunning = true }
+            try run.settle()
             run.versions.append(run.versions[run.versions.count - 1] + "t")
             for member in survivors {
                 run.deploy(run.versions.count - 1, to: member)
@@ -142,8 +176,8 @@ import Testing
             try run.settle()
             let wanted = run.names(run.versions[run.versions.count - 1] + "uvwxy".filter { !run.hotfixes.contains($0) })
             let active = run.names(run.site.active)
-            // What only the dead member has read stays, because no edit of the others has removed it.
-            let isRight = hasDeadMember ? wanted.keys.allSatisfy { active[$0] != nil } : active == wanted
+            // What only the dead member has read stays, because no edit of the others has removed it. So does what a rollback restores.
+            let isRight = hasDeadMember || batch >= 3 ? wanted.keys.allSatisfy { active[$0] != nil } : active == wanted
             try #require(isRight, "seed \(seed) ends with \(run.site.active): \(run.story)")
             #expect(run.site.held.allSatisfy { $0.isEmpty }, "seed \(seed): \(run.story)")
         }

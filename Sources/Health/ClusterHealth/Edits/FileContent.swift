@@ -3,6 +3,8 @@ import RaftCore
 /// One valid reading of a node's target files.
 public struct FileReading: Equatable, Sendable {
     public var list: TargetList
+    /// The list that this version makes of the files, if `list` is still that of an earlier version. The next edit is read in this way.
+    public var latest: TargetList?
     /// The other lists that the same content has given, with other modules or under another version of the program.
     public var formerReadings: [ListDigest]
     /// The `NameKey` of the path of each file that is a template.
@@ -10,8 +12,11 @@ public struct FileReading: Equatable, Sendable {
     /// The names of the templates' example targets, sorted.
     public var examples: [String]
 
-    public init(_ list: TargetList, formerReadings: [ListDigest] = [], templates: [UInt64] = [], examples: [String] = []) {
+    public init(
+        _ list: TargetList, latest: TargetList? = nil, formerReadings: [ListDigest] = [], templates: [UInt64] = [], examples: [String] = []
+    ) {
         self.list = list
+        self.latest = latest
         self.formerReadings = formerReadings
         self.templates = templates
         self.examples = examples
@@ -25,22 +30,47 @@ public struct FileReading: Equatable, Sendable {
 struct FileContent: Codable, Equatable, Sendable {
     let list: ListDigest
     /// A digest of each target.
-    let targets: TargetDigests
+    private let targets: TargetDigests
+    /// The same for `FileReading.latest`.
+    private let latestTargets: TargetDigests?
     var templates: [UInt64]
     /// The names whose edit has not taken effect, each with the digest of the active target that the edit would replace. If that target
     /// changes, somebody has made a later decision about it, and the edit is void.
     var held: TargetDigests = TargetDigests([])
+    /// The sorted keys of the names that an edit has added, and that wait for the target which they rename, or for room in the list.
+    var waiting: [UInt64] = []
+    /// Whether the node has found this edit only after the active list had changed. That change may be a rollback of the same edit.
+    var isLate: Bool = false
     /// Whether the content is, or was edited from, a first content that has never been the active list.
     var isFirst: Bool = false
 
-    init(_ list: TargetList, templates: [UInt64]) {
+    init(_ list: TargetList, latest: TargetList? = nil, templates: [UInt64]) {
         self.list = list.digest
-        targets = TargetDigests(list.targets.map { (NameKey.of($0.name), $0) })
+        targets = TargetDigests(of: list)
+        latestTargets = latest.map(TargetDigests.init(of:))
         self.templates = templates
     }
 
+    /// Whether the content has a target with this `NameKey`, under either version's names.
+    func has(_ key: UInt64) -> Bool { targets[key] != nil || latestTargets?[key] != nil }
+
     /// Whether the pair's written target is another one than in this content.
-    func isEdited(_ pair: TargetPair) -> Bool { targets[pair.key] != pair.written.map(TargetDigests.digest) }
+    func isEdited(_ pair: TargetPair) -> Bool {
+        guard let written = pair.written.map(TargetDigests.digest) else { return has(pair.key) }
+        // An edit also masks the labels of a target that is still active as the earlier version has read it.
+        let isFormerActive: Bool = targets[pair.key] == TargetDigests.digest(pair.active)
+        return targets[pair.key] != written && (latestTargets?[pair.key] != written || isFormerActive)
+    }
+
+    func awaits(_ pair: TargetPair) -> Bool { pair.active == nil && waiting.position(of: pair.key) != nil }
+
+    /// Takes over what has become of the edits that led to `other`, which is the same content.
+    mutating func continueEdits(of other: FileContent) {
+        held = other.held
+        waiting = other.waiting
+        isLate = other.isLate
+        isFirst = other.isFirst
+    }
 
     func holds(_ pair: TargetPair) -> Bool { held[pair.key] == TargetDigests.digest(pair.active) }
 
@@ -57,6 +87,8 @@ struct TargetDigests: Codable, Equatable, Sendable {
         keys = sorted.map(\.key)
         digests = sorted.map(\.digest)
     }
+
+    init(of list: TargetList) { self.init(list.targets.map { (NameKey.of($0.name), $0) }) }
 
     /// Nil also if a damaged record has too few digests.
     subscript(key: UInt64) -> UInt64? { keys.position(of: key).flatMap { $0 < digests.count ? digests[$0] : nil } }

@@ -6,6 +6,7 @@ import RaftCore
 ///    was stopped or cut off, if the active list has changed meanwhile.
 /// 2. Otherwise the targets that the edit adds are added at once. What it removes, changes or renames is held.
 /// 3. When the members' files come to agree (`FileAgreement`), each member applies what it holds, and adds its files' missing targets.
+///    A member whose last edit is late (`FileContent.isLate`) leaves that to the others, which know whether the edit was rolled back.
 ///
 /// So a target leaves only if an edit has removed it. The first content of a node's files is no edit, and neither is a template that takes
 /// a file's place, nor another reading of unchanged files. Imported targets play no part.
@@ -24,6 +25,8 @@ public struct FileMemory: Codable, Equatable, Sendable {
     private var agreement: FileAgreement = FileAgreement()
     /// The list of the last reading. It is not stored, so it is nil after a start.
     private var lastReading: ListDigest?
+    /// Whether the files have changed since the start. It is not stored either.
+    private var hasSeenEdit: Bool = false
 
     public struct Decision: Equatable, Sendable {
         /// What to send to the leader, if anything.
@@ -45,13 +48,16 @@ public struct FileMemory: Codable, Equatable, Sendable {
     /// The list that shall be active, and what the node remembers and holds once it is.
     private struct Plan {
         let list: TargetList
-        let content: FileContent
+        var content: FileContent
         var held: [TargetPair] = []
     }
 
     private static let maximumProposals: Int = 3
 
     public init() {}
+
+    /// The list that the next edit is compared with. Nil if it is unknown.
+    public var formerList: ListDigest? { former?.list }
 
     /// - Parameters:
     ///   - situation: made from the view that has `targetSet`.
@@ -61,23 +67,32 @@ public struct FileMemory: Codable, Equatable, Sendable {
         about reading: FileReading, _ situation: FileSituation, _ targetSet: TargetSet, followsTemplate: Bool = false
     ) -> Decision {
         follow(report: situation.files[situation.node])
-        agreement.follow(situation, isListByHand: targetSet.list?.isByHand == true)
+        let isListByHand: Bool = targetSet.list?.isByHand == true
+        agreement.follow(situation, isListByHand: isListByHand)
+        // A node can be stopped before it sees its own edit take effect, and that is no change by somebody else.
+        let isOwnList: Bool = targetSet.list?.source == situation.name && !isListByHand
+        // A name that was waiting may have been added and removed again while this node was stopped.
+        if lastReading == nil, knownListVersion != situation.listVersion, !isOwnList { former?.waiting = [] }
         let isEditedWhileRunning: Bool = lastReading != nil && lastReading != reading.list.digest
+        if isEditedWhileRunning { hasSeenEdit = true }
         if isEditedWhileRunning || former == nil { knownListVersion = situation.listVersion }
         lastReading = reading.list.digest
 
         let active: TargetList = TargetList(targetSet.listedTargets)
-        let present: FileContent = FileContent(reading.list, templates: reading.templates)
+        let present: FileContent = FileContent(reading.list, latest: reading.latest, templates: reading.templates)
         let guessed: FileContent = former ?? guessFormer(of: present, reading, active: followsTemplate ? nil : active)
         let base: FileContent = base(of: present, reading, after: guessed, active: active)
         former = base
         if base.list == present.list { knownListVersion = situation.listVersion }
 
-        // A node can be stopped before it sees its own edit take effect, and that is no change by somebody else.
-        let isOwnList: Bool = targetSet.list?.source == situation.name && targetSet.list?.isByHand == false
         let knowsActiveList: Bool = knownListVersion == situation.listVersion || isOwnList || reading.isUnedited(since: base.list)
-        let replacesList: Bool = targetSet.list == nil || base.list == active.digest && knowsActiveList
-        let plan: Plan = replacesList ? Plan(list: reading.list, content: present) : merge(reading, present, base, into: active)
+        let replacesList: Bool = targetSet.list == nil || knowsActiveList && (base.list == active.digest || endsTrial(reading, of: active))
+        var plan: Plan = Plan(list: reading.list, content: present)
+        if !replacesList {
+            plan = merge(reading, present, base, into: active, of: targetSet, maximumTargets: situation.maximumTargets)
+            // Running nodes read one deployment at about the same time, so another node's edit makes theirs no late one.
+            plan.content.isLate = base.list == present.list ? base.isLate : !knowsActiveList && (isListByHand || !hasSeenEdit)
+        }
 
         let edit: ListEdit = ListEdit(
             file: TargetSetChange.File(node: situation.node, digest: present.list), name: situation.name,
@@ -109,6 +124,13 @@ public struct FileMemory: Codable, Equatable, Sendable {
 
     private func isReported(_ list: ListDigest) -> Bool { reported?.differs(from: list) == false }
 
+    /// Whether the files replace their single active target, even if they have been a template in between. That happens to a user who
+    /// deletes the line of the guides' test target, which is a URL with the discard port. Any other target takes an empty list.
+    private func endsTrial(_ reading: FileReading, of active: TargetList) -> Bool {
+        guard active.targets.count == 1, isReported(active.digest), reading.templates.isEmpty else { return false }
+        return reading.list.targets.isEmpty || active.targets[0].address.hasSuffix(":9/")
+    }
+
     /// The former content of a node without a memory. The cluster has only its digest, so its targets are known only if it is `active`.
     private func guessFormer(of present: FileContent, _ reading: FileReading, active: TargetList?) -> FileContent {
         if isReported(present.list) { return present }
@@ -125,19 +147,17 @@ public struct FileMemory: Codable, Equatable, Sendable {
         if present.list == active.digest { return present }
         var base: FileContent = present
         if present.list == former.list {
-            base.held = former.held
-            base.isFirst = former.isFirst
+            base.continueEdits(of: former)
         } else if !present.templates.allSatisfy(former.templates.contains) {
             // Whatever else has changed together with the template can only add targets.
             let old: [Target] = reading.list.targets.filter {
-                former.targets[NameKey.of($0.name)] != nil || reading.examples.position(of: $0.name) != nil
+                former.has(NameKey.of($0.name)) || reading.examples.position(of: $0.name) != nil
             }
             base = FileContent(TargetList(old), templates: present.templates)
             base.isFirst = true
             for position in proposals.indices { proposals[position].content = base }
         } else if former.list != active.digest, reading.isUnedited(since: former.list) {
-            base.held = former.held
-            base.isFirst = former.isFirst
+            base.continueEdits(of: former)
         } else if !isReported(present.list) {
             return former
         }
@@ -145,34 +165,57 @@ public struct FileMemory: Codable, Equatable, Sendable {
     }
 
     /// Applies the second and the third rule.
-    private func merge(_ reading: FileReading, _ present: FileContent, _ base: FileContent, into active: TargetList) -> Plan {
+    private func merge(
+        _ reading: FileReading, _ present: FileContent, _ base: FileContent, into active: TargetList, of targetSet: TargetSet,
+        maximumTargets: Int
+    ) -> Plan {
         let pairs: [TargetPair] = TargetPair.differing(active: active.targets, written: reading.list.targets)
         var content: FileContent = present
-        if agreement.isDue, base.list == present.list, isReported(present.list) {
+        if agreement.isDue, !base.isLate, base.list == present.list, isReported(present.list) {
             let due: [TargetPair] = pairs.filter { base.holds($0) || $0.active == nil && reading.examples.position(of: $0.name) == nil }
             return Plan(list: active.applying(due), content: content)
         }
-        let edited: [TargetPair] = pairs.filter { base.holds($0) || base.isEdited($0) }
-        let renamed: [String] = newNames(ofRenamed: edited)
-        func isNew(_ pair: TargetPair) -> Bool {
-            pair.active == nil && base.targets[pair.key] == nil && renamed.position(of: pair.name) == nil
+        let edited: [TargetPair] = pairs.filter { base.holds($0) || base.list != present.list && base.isEdited($0) }
+        let added: [TargetPair] = edited.filter { $0.active == nil && (!base.has($0.key) || base.awaits($0)) }
+        // These are the new names of removed targets. They wait for the removal, or the targets would page twice.
+        let renamed: [String] = targetSet.newNames(among: edited.filter { $0.written == nil } + pairs.filter { $0.active == nil })
+        var new: [TargetPair] = added.filter { renamed.position(of: $0.name) == nil }
+        var list: TargetList = active.applying(new)
+        // Without room, the additions wait for the removals too. The files are still reported, so that they can come to agree.
+        if !list.isWithinLimits || targetSet.count(with: list) > maximumTargets {
+            new = []
+            list = active
         }
-        content.hold(edited.filter { !isNew($0) })
+        func isHeld(_ pair: TargetPair) -> Bool { new.position(of: pair.name, by: \.name) == nil }
+        content.hold(edited.filter(isHeld))
+        content.waiting = added.filter(isHeld).map(\.key).sorted()
         content.isFirst = base.isFirst
-        let held: [TargetPair] = (base.isFirst ? pairs : edited).filter { !isNew($0) }
-        return Plan(list: active.applying(edited.filter(isNew)), content: content, held: held)
+        let held: [TargetPair] = pairs.filter { base.isFirst ? isHeld($0) : content.holds($0) || renamed.position(of: $0.name) != nil }
+        return Plan(list: list, content: content, held: held)
     }
+}
 
-    /// The added names that take the place of a removed target, sorted. They wait for the removal, or the target would page twice.
-    private func newNames(ofRenamed pairs: [TargetPair]) -> [String] {
-        let removed: ProbeIndex = ProbeIndex(pairs.filter { $0.written == nil }.compactMap { $0.active?.withoutChecks })
-        var left: [Int] = removed.groupSizes
-        return pairs.filter { pair in
-            guard pair.active == nil, let target = pair.written, let group = removed.group(of: target.withoutChecks), left[group] > 0
-            else { return false }
+extension TargetSet {
+    /// The added names that take the place of a removed target, sorted. They have its probe, or differ from it only in a secret.
+    fileprivate func newNames(among pairs: [TargetPair]) -> [String] {
+        let removed: [Target] = pairs.compactMap(\.active)
+        let added: [Target] = pairs.compactMap(\.written)
+        let leaving: [TargetID] = zip(rows, targets).filter { removed.position(of: $0.1.name, by: \.name) != nil }.map(\.0.id)
+        let heirs: [TargetSetChange.Heir] = heirs(of: leaving, among: added)
+        let probes: ProbeIndex = ProbeIndex(removed.map(\.withoutChecks))
+        var left: [Int] = probes.groupSizes
+        return added.indices.filter { index in
+            guard let group = probes.group(of: added[index].withoutChecks), left[group] > 0 else {
+                return heirs.position(of: index, by: \.index) != nil
+            }
             left[group] -= 1
             return true
-        }.map(\.name)
+        }.map { added[$0].name }
+    }
+
+    /// How many targets there are, including the imported ones, once `list` is active.
+    fileprivate func count(with list: TargetList) -> Int {
+        list.targets.count + zip(rows, targets).count { $0.0.isImported && !list.contains($0.1.name) }
     }
 }
 

@@ -10,6 +10,8 @@ public struct FileSituation: Equatable, Sendable {
     let writers: [NodeID]
     /// False under a leader below `FeatureLevel.listEdits`.
     let allowsMerging: Bool
+    /// The limit for the listed and the imported targets together.
+    var maximumTargets: Int = TargetList.maximumTargets
 
     public init(of node: NodeID, in view: ClusterHealthView, leader: NodeID?) {
         self.node = node
