@@ -17,6 +17,9 @@ public struct FileRecords: Equatable, Sendable {
         memory = Self.memoryFile(in: storagePath).read() ?? FileMemory()
     }
 
+    /// The list that the next edit of the files is compared with, also if the cluster has never heard of it. Nil if it is unknown.
+    public var formerList: ListDigest? { memory.formerList }
+
     /// The list that the node reports for its files (see `KnownContents.list`).
     public func list(from loaded: LoadedTargets, of node: NodeID, in targetSet: TargetSet) -> TargetList {
         known.list(from: loaded, of: node, in: targetSet)

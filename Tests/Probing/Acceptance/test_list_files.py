@@ -119,3 +119,24 @@ def test_an_edit_that_names_an_undefined_module_is_refused_until_the_module_arri
     node.kill("a")
     node.start("a")
     expect(node, db="port")
+
+
+def test_the_first_edit_of_a_held_file_cannot_name_an_undefined_module(start_cluster, tmp_path):
+    def is_held():
+        assert node.metrics().get("quorum_target_list_held") == 1
+    file = tmp_path / "list.yml"
+    replace(tmp_path / "modules.yml", MODULES)
+    node = start_cluster("--probe.config-file=modules.yml", names="a")
+    write(tmp_path / "other.yml", db="port")
+    node.succeed("watch", "apply", "other.yml")
+    write(file, old="port")
+    node.kill("a")
+    node.start("a", "--watch.file=list.yml")
+    eventually(is_held, pause=0.2)
+    write(file, old="port", web="htp_2xx")
+    expect(node, "is not in the module file", db="port")
+    node.kill("a")
+    node.start("a", "--watch.file=list.yml")
+    expect(node, "is not in the module file", db="port")
+    write(file, old="port", web="port")
+    expect(node, db="port", web="port")

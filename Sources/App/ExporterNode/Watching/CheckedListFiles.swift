@@ -1,7 +1,6 @@
 import ClusterHealth
 import Diagnostics
 import ProbeKinds
-import RaftCore
 import TargetAudits
 import WatchList
 
@@ -24,9 +23,11 @@ struct CheckedListFiles: Sendable {
 
     /// Returns the files' list or errors, if those have changed. Blocks on the disk.
     ///
-    /// - Parameter cluster: this node's ID and the target set, or nil until the node has caught up. Whether the files may use an undefined
-    ///   module depends on the active list, so the result can also change while the files do not.
-    mutating func poll(modules: ModuleSet, cluster: (node: NodeID, targetSet: TargetSet)?) -> Result<LoadedTargets, WatchListErrors>? {
+    /// - Parameters:
+    ///   - targetSet: nil until the node has caught up. Whether the files may use an undefined module depends on the active list, so the
+    ///     result can also change while the files do not.
+    ///   - former: the list that the files had before, or nil if this is their first content.
+    mutating func poll(modules: ModuleSet, targetSet: TargetSet?, former: ListDigest?) -> Result<LoadedTargets, WatchListErrors>? {
         var checked: TargetModules = TargetModules(modules)
         let names = ListModules(definedInFile: modules.definedNames)
         let result = files.poll(modules: names, moduleDigest: modules.digest) { checked.ignoredChecks(of: $0) }
@@ -40,9 +41,9 @@ struct CheckedListFiles: Sendable {
         guard let (reading, undefined) = last else { return result }
         var refusals: [Remark] = []
         if !undefined.isEmpty {
-            guard let (node, targetSet) = cluster else { return nil }
-            // Files that the cluster knows already are no edit, although they may be an old copy with a module that is gone by now.
-            let isEdit: Bool = targetSet.files[node].map { known in reading.digests.allSatisfy(known.differs(from:)) } ?? false
+            guard let targetSet else { return nil }
+            // Files that are known already are no edit, although they may be an old copy with a module that is gone by now.
+            let isEdit: Bool = former.map { known in reading.digests.allSatisfy(known.differs(from:)) } ?? false
             refusals = (isEdit ? undefined.refusals(replacing: targetSet) : []).map { module, reason in
                 Remark(.finding, at: reading.modulePlaces[module] ?? Remark.Place("the lists"), reason)
             }

@@ -99,9 +99,11 @@ final class OwnListFiles: Sendable {
 
     /// Reads the files when they or the modules have changed. Waits for the disk.
     ///
-    /// - Parameter cluster: as for `CheckedListFiles.poll`.
+    /// - Parameter cluster: this node's ID and the target set, or nil until the node has caught up.
     func poll(modules: ModuleSet, cluster: (node: NodeID, targetSet: TargetSet)? = nil) {
-        guard let result = files.withLock({ $0.poll(modules: modules, cluster: cluster) }) else { return }
+        // The cluster has no record of a first content that the node holds.
+        let former: ListDigest? = cluster.flatMap { $0.targetSet.files[$0.node] } ?? records.withLock { $0.formerList }
+        guard let result = files.withLock({ $0.poll(modules: modules, targetSet: cluster?.targetSet, former: former) }) else { return }
         let watched: WatchFiles = WatchFiles(patterns: patterns)
         let found: [String] = watched.paths()
         // Name a missing file too, so that `watch export --output` waits until the node has read that file.
