@@ -153,7 +153,9 @@ extension WatchCommand {
             throw CommandFailure(
                 description: "\(files.joined(separator: ", ")): the list is empty. --empty removes all targets")
         }
-        return (TargetListDocument(loaded.list), loaded.warnings + loaded.guesses.map(\.description))
+        // The script `recover` for Kubernetes looks for these words.
+        let template: [String] = loaded.isOnlyTemplate ? ["the list is only a template, and has none of your targets"] : []
+        return (TargetListDocument(loaded.list), template + loaded.warnings + loaded.guesses.map(\.description))
     }
 
     static func warn(_ line: String) { tell("warning: " + line) }

@@ -120,7 +120,7 @@ struct GroupReader {
         }
         let listed = ListedTarget(
             target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place),
-            isExample: settings.isExample)
+            isExample: settings.isExample && text == WatchFiles.exampleAddress)
         targets.append(listed)
         var kind: Guess.Kind = Guess.Kind(of: listed)
         if settings.probe.module != nil {

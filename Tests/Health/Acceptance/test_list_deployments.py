@@ -100,8 +100,12 @@ def test_the_example_for_kubernetes_is_a_first_list_and_replaces_no_other(tmp_pa
     file.write_text(example)
     cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", names="a", launcher=lambda name: network.launcher)
     wait_for_names("kubernetes.default.svc:443")
-    file.write_text(groups("ab"))
-    wait_for_names("ta", "tb")
+    assert "only a template" in cluster.run("watch", "apply", "--dry-run", "targets.yml").stderr, "the script `recover` looks for that"
+    # The user keeps the example's labels.
+    own = ["127.0.0.1:1", "127.0.0.1:2"]
+    file.write_text(example.replace('["kubernetes.default.svc:443"]', str(own)))
+    wait_for_names(*own)
+    assert "template" not in cluster.run("watch", "apply", "--dry-run", "targets.yml").stderr
     file.write_text(example)
     eventually(is_held, seconds=60, pause=0.2)
-    assert sorted(cluster.targets()) == ["ta", "tb"]
+    assert sorted(cluster.targets()) == own
