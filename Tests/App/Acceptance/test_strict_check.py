@@ -52,7 +52,7 @@ def test_what_has_no_effect_fails_only_with_the_flag(check, targets, flags, kind
     ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", "ends with a line feed"),
     (group("quorum_body_not: '*** ERROR ***'"), "no wildcard"),
     (group("quorum_body_not: '(?i)error|fatal'"), "no regular expression"),
-    (group("team: db") + group("team: web"), "The first one counts"),
+    (group("rack: r1") + group("rack: r2"), "The first one counts"),
     (group("quorum_probers: 'a,b'"), "no initial voter"),
 ])
 def test_advice_is_listed_and_passes(check, targets, words):
