@@ -60,7 +60,11 @@ struct ResolverCheck {
     }
 
     /// Whether the control query below `com` has got a response without an error.
-    var hasUplink: Bool { controlReplies[ResolverCheck.publicDomain]?.error == nil }
+    private var hasUplink: Bool { controlReplies[ResolverCheck.publicDomain]?.error == nil }
+
+    /// Whether the control query below `com` has got SERVFAIL or no response. REFUSED says nothing about the uplink, because dnsmasq
+    /// refuses any query while many wait for one zone's dead server.
+    var showsLostUplink: Bool { controlReplies[ResolverCheck.publicDomain]?.mayBeZoneFailure == true }
 
     /// What the replies say about the failures of a name.
     func outcome(for name: String) -> Outcome {

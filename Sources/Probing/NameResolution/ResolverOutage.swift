@@ -16,8 +16,8 @@ struct ResolverOutage {
     mutating func note(_ check: ResolverCheck, at now: Int64) {
         // Checks run only while names fail, so the former one can be days old.
         let followsFailure: Bool = lastFailure.map { now - $0 < ResolverCheck.period * 3 / 2 } ?? false
-        if !check.hasUplink, followsFailure { lastSeen = now }
-        lastFailure = check.hasUplink ? nil : now
+        if check.showsLostUplink, followsFailure { lastSeen = now }
+        lastFailure = check.showsLostUplink ? now : nil
     }
 
     /// Whether the outage may be why a name fails now. That includes a name whose TTL has ended only after the outage.

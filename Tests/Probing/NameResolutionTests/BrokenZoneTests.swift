@@ -198,6 +198,17 @@ struct BrokenZoneTests {
         #expect(names.results(of: hosts) == [false])
     }
 
+    /// As dnsmasq does while many queries wait for a dead server, the resolver refuses the control queries too.
+    @Test func refusedChecksAreNoOutageOfTheResolver() {
+        let (names, hosts) = start(1, suffix: ".shop.example")
+        names.override = { name, _ in name == hosts[0] ? .silence : .refusal }
+        names.pass(seconds: 200)
+        #expect(names.controlQueries.count { $0.hasSuffix(".com") } >= 2)
+        names.override = zone(.silence)
+        names.pass(seconds: 195)
+        #expect(names.results(of: hosts) == [false])
+    }
+
     @Test func aRateLimitThatLetsEachCheckPassTakesNothingDown() {
         let (names, _) = start(50)
         names.override = { [unowned names] _, _ in names.now % ResolverCheck.period == 0 ? nil : .silence }
