@@ -95,11 +95,24 @@ import Testing
         for name in [formerName, keyed + "?token=a"] { #expect(MaintenancePlan.Subject.target(name).covers(both.list.targets[0])) }
     }
 
-    @Test func aChildFindsItsParentWhicheverIsMaskedFirst() {
-        for (parent, label) in [(keyed, keyed.published), (keyed.published, keyed)] {
-            let child = Target(name: "child", address: "a:1", labels: [Target.Label(name: Dependencies.label, value: label)])
-            #expect(Dependencies([Target(name: parent, address: keyed), child]).parent(of: 1) == 0)
+    /// Beside a member of version 2.0, which compares whole names, only a list can have the new mask.
+    @Test(arguments: [true, false], [true, false])
+    func aChildFindsItsParentByAMaskOnlyIfAnImportHasMadeIt(isParentMasked: Bool, isParentImported: Bool) {
+        func findsParent(at address: String) -> Bool {
+            var parent = Target(name: isParentMasked ? address.published : address, address: address)
+            let label = Target.Label(name: Dependencies.label, value: isParentMasked ? address : address.published)
+            var child = Target(name: "child", address: "a:1", labels: [label])
+            if isParentImported { parent.source = "job" } else { child.source = "job" }
+            return Dependencies([parent, child]).parent(of: 1) == 0
         }
+        #expect(findsParent(at: keyed) == (isParentMasked == isParentImported))
+        #expect(!findsParent(at: "https://a/?token=abc"), "version 2.0 masks this too")
+    }
+
+    @Test func aPlanCoversAMaskedNameAndNoOtherKey() {
+        let names = [keyed, keyed.published, (keyed + "1").published, "https://rpc.example/v3/xxxx", "db"]
+        let covered = names.filter { MaintenancePlan.Subject.target(keyed).covers(Target(name: $0, address: "a:1")) }
+        #expect(covered == [keyed, keyed.published])
     }
 
     @Test func anExportKeepsTheFilesSecretsOrNamesTheLabelThatWouldLoseOne() throws {

@@ -30,7 +30,7 @@ public struct MaintenancePlan: Equatable, Sendable {
         public func covers(_ target: Target) -> Bool {
             switch self {
             case .member: false
-            case .target(let name): target.name == name || MaskedName(name)?.matches(target.name) == true
+            case .target(let name): MaskedName.isForm(target.name, of: name)
             case .labels(let labels): TargetSelector(labels).matches(target)
             }
         }

@@ -1,3 +1,5 @@
+import Diagnostics
+
 /// The parent of each target, such as its gateway or host, according to the label `quorum_depends_on`.
 public struct Dependencies: Equatable, Sendable {
     /// `parents` and `depths` are indexed like the targets. Both are empty if no target has the label.
@@ -21,16 +23,19 @@ public struct Dependencies: Equatable, Sendable {
         func masked(_ name: String) -> String { MaskedName(name)?.text() ?? name }
         // A list and an import mask their names at different times. So a label may have a secret that its parent's name no longer has,
         // or the other way round.
-        func find(masked name: String) -> Int? {
+        func find(masked name: String, of child: Target) -> Int? {
             guard MaskedName.outline(of: name) != nil else { return nil }
             let all: [(name: String, position: Int)] =
                 byMaskedName ?? byName.map { (name: masked(targets[$0].name), position: $0) }.sorted { $0.name < $1.name }
             byMaskedName = all
-            return all.position(of: masked(name), by: \.name).map { all[$0].position }
+            guard let position = all.position(of: masked(name), by: \.name).map({ all[$0].position }) else { return nil }
+            let parent: Target = targets[position]
+            let counts: Bool = child.hasImported(name, asNewMaskOf: parent.name) || parent.hasImported(parent.name, asNewMaskOf: name)
+            return counts ? position : nil
         }
         for (position, target) in targets.enumerated() {
             let parent: Int? = target.parentName.flatMap { name in
-                byName.position(of: name) { targets[$0].name }.map { byName[$0] } ?? find(masked: name)
+                byName.position(of: name) { targets[$0].name }.map { byName[$0] } ?? find(masked: name, of: target)
             }
             parents.append(parent == position ? nil : parent)
             if target.parentName != nil, parent == nil { orphans.append(position) }
@@ -83,4 +88,12 @@ public struct Dependencies: Equatable, Sendable {
 extension Target {
     /// The name in the target's label `quorum_depends_on`. Nil if the label is missing or empty, or names the target itself.
     public var parentName: String? { labels.first { $0.name == Dependencies.label && !$0.value.isEmpty && $0.value != name }?.value }
+
+    /// Whether this target is imported, and its `text` masks a secret that version 2.0 leaves in `other`.
+    ///
+    /// Version 2.0 finds a parent only by its exact name, and all replicas must find the same parents. An import masks such a secret only
+    /// once all members have `FeatureLevel.presentNames`, whereas an edit of a list can do so at any time.
+    fileprivate func hasImported(_ text: String, asNewMaskOf other: String) -> Bool {
+        !source.isEmpty && MaskedName(other)?.text() == text && MaskedName(other, rule: .former) == nil
+    }
 }

@@ -56,6 +56,11 @@ public struct MaskedName: Sendable {
         }
     }
 
+    /// Whether `published` is `written`, or a masked form of it. This is cheap for a `published` without a mask.
+    static func isForm(_ published: String, of written: String) -> Bool {
+        published == written || (hasMask(published) && MaskedName(written)?.matches(published) == true)
+    }
+
     /// What a name or a label has in common with its masked forms, and with the same text after its secret is replaced. Nil if it has
     /// neither a secret nor a mask.
     public static func outline(of text: String) -> String? {
@@ -66,6 +71,18 @@ public struct MaskedName: Sendable {
     }
 
     private func end(bits: Int) -> String { (checksum.map { "#" + String($0 >> UInt64(64 - bits), radix: 16) } ?? "") + suffix }
+
+    /// Like `contains(Redaction.mask)`, which is much slower because it compares characters.
+    private static func hasMask(_ text: String) -> Bool {
+        let letter: UInt8? = Redaction.mask.utf8.first
+        let length: Int = Redaction.mask.utf8.count
+        var run: Int = 0
+        for byte in text.utf8 {
+            run = byte == letter ? run + 1 : 0
+            if run == length { return true }
+        }
+        return false
+    }
 
     private static func isChecksum(_ text: Substring) -> Bool { (1...16).contains(text.count) && text.allSatisfy(\.isHexDigit) }
 }

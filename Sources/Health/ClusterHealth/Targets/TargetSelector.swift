@@ -6,18 +6,13 @@
 /// with a secret also matches its `MaskedName`.
 public struct TargetSelector: Sendable {
     private let labels: [Target.Label]
-    /// The masked form of each label's value, if that has a secret.
-    private let masks: [MaskedName?]
 
     /// - Parameter labels: the required labels. An empty array selects all targets.
-    public init(_ labels: [Target.Label]) {
-        self.labels = labels
-        masks = labels.map { MaskedName($0.value) }
-    }
+    public init(_ labels: [Target.Label]) { self.labels = labels }
 
     public func matches(_ target: Target) -> Bool {
-        zip(labels, masks).allSatisfy { label, mask in
-            func isMeant(_ value: String) -> Bool { value == label.value || mask?.matches(value) == true }
+        labels.allSatisfy { label in
+            func isMeant(_ value: String) -> Bool { MaskedName.isForm(value, of: label.value) }
             return target.label(label.name).map(isMeant) == true || (label.name == "member" && isMeant(target.name))
         }
     }
