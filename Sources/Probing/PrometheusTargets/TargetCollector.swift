@@ -194,10 +194,14 @@ struct TargetCollector {
     private mutating func labels(of active: ActiveTarget, _ target: Target, knownAs name: String) -> [Target.Label] {
         let keepsFormerNames: Bool = settings.keepsFormerNames
         func masking(_ label: Target.Label) -> String {
-            guard !keepsFormerNames else { return Redaction.Rule.former.masking(label.value) }
+            let former: String = Redaction.Rule.former.masking(label.value)
+            guard !keepsFormerNames else { return former }
             guard label.name != Dependencies.label else { return label.value.published }
             guard !SettingLabel.isMistypedCheck(label) else { return Redaction.check(label.value) }
-            return target.rule(for: label, written: active.parameters["target"] ?? "").masking(label.value)
+            // A maintenance window may select the value that version 2.0 has stored. So a value that loses more than it did then gets a
+            // checksum of the former value, by which `TargetSelector` still recognises it.
+            let rule: Redaction.Rule = target.rule(for: label, written: active.parameters["target"] ?? "")
+            return MaskedName(former, rule: rule)?.text() ?? rule.masking(label.value)
         }
         var all: [String: String] = active.labels
         if active.parameters["target"] != nil {

@@ -26,14 +26,13 @@ public enum SettingLabel {
     }
 
     /// Whether the label is surely meant as a check, and is none. This asks for more likeness than a hint does, because it stops the probes
-    /// of an imported target, and a label such as `quorum_node` or `quorum_state` may belong to the user's own service.
+    /// of an imported target, and a label such as `quorum_state` or `quorum_status_page` may belong to the user's own service.
     public static func isMistypedCheck(_ label: Target.Label) -> Bool {
         guard !names.contains(label.name), let check = meant(by: label), Target.Check(rawValue: check) != nil else { return false }
         let written: String = label.name.lowercased()
-        let hasSameFirstWord: Bool = written.split(separator: "_").prefix(2) == check.split(separator: "_").prefix(2)
         let hasSwappedLetters: Bool = written.sorted() == check.sorted()
         let toleratedEdits: Int = (check.count - prefix.count) / 4
-        return hasSameFirstWord || hasSwappedLetters || NearestName.edits(from: written, to: check) <= toleratedEdits
+        return hasSwappedLetters || NearestName.edits(from: written, to: check) <= toleratedEdits
     }
 
     /// The warning about a check that works, but perhaps not as its writer expects; nil for any other label.

@@ -56,12 +56,23 @@ import Testing
         #expect(former.name == address + "#http_2xx" && former.labels.map(\.value) == [address, "web", "https://w/?key=xxxxx"])
         let present = try #require(read(entries).targets.first)
         #expect(present.name == MaskedName(former.name)?.text() && present.address == address)
-        #expect(present.labels.map(\.value) == ["https://a/v3/xxxxx", "web", "https://w/?key=OPS"])
+        #expect(present.labels.map(\.value) == [MaskedName(address)?.text(), "web", "https://w/?key=OPS"])
         let withoutModule = read(entries) { settings in
             settings.modules = []
             settings.remember(former)
         }
         #expect(withoutModule.targets == [present], "a renamed target still counts as imported")
+    }
+
+    @Test(arguments: ["", "?token=abc"]) func aSelectorOfAnImportedLabelOutlastsTheUpgrade(query: String) throws {
+        let addresses = (10..<60).map { "https://a/tenants/550e8400-e29b-41d4-a716-4466554400\($0)/health\(query)" }
+        let entries = addresses.map { entry("box/probe?target=\($0)", labels: #","instance":"\#($0)","hook":"https://w/?token=abc""#) }
+        let formers = read(entries) { $0.keepsFormerNames = true }.targets
+        let present = read(entries).targets
+        #expect(present.count == 50 && present.allSatisfy { $0.label("instance")?.contains("550e") == false })
+        for former in formers {
+            #expect(present.filter(TargetSelector(former.labels).matches).map(\.address) == [former.address])
+        }
     }
 
     @Test func aProbeKeepsItsModuleHostnameTimingAndLabels() {
@@ -165,8 +176,8 @@ import Testing
     }
 
     @Test(arguments: [
-        "quorum_jsn", "quorum_josn", "qourum_json", "QUORUM_BODY", "quorum_body_contains", "quorum_status_code", "quorum_staus",
-        "quorum_folow_redirect", "quorum_insecure",
+        "quorum_jsn", "quorum_josn", "qourum_json", "QUORUM_BODY", "quorum_body_nto", "quorum_staus", "quorum_folow_redirect",
+        "quorum_insecure_ssl",
     ]) func aMistypedCheckCountsAsAnInvalidOne(name: String) throws {
         let found = read([entry("box/probe?target=a", labels: #","\#(name)":"1","quorum_status":"200""#)])
         let target = try #require(found.targets.first)
@@ -174,8 +185,10 @@ import Testing
         #expect(found.warnings.map { $0.contains("did you mean") } == [true])
     }
 
-    @Test(arguments: ["quorum_node", "quorum_mode", "quorum_state", "quorum_size", "quorum_titel", "quorum_key", "quorum", "json"])
-    func anotherLabelIsNoMistypedCheck(name: String) throws {
+    @Test(arguments: [
+        "quorum_node", "quorum_mode", "quorum_state", "quorum_size", "quorum_titel", "quorum_key", "quorum", "json", "quorum_status_page",
+        "quorum_follow_up", "quorum_body_size",
+    ]) func anotherLabelIsNoMistypedCheck(name: String) throws {
         let found = read([entry("box/probe?target=a", labels: #","\#(name)":"1""#)])
         #expect(found.targets.map(\.hasChecks) == [false])
     }
