@@ -15,7 +15,7 @@ public enum UnknownCause: String, CaseIterable, Sendable {
         case .token: "the token server gives no token"
         case .certificates: "no CA certificates are installed"
         case .ipv6: "the probers have no IPv6 route"
-        case .pooler: "a connection pooler has no server for the probes"
+        case .pooler: "PostgreSQL or its pooler does not complete the probes' login"
         case .other: "the probes have no result"
         case .votes: "too few probers agree on a result"
         }
@@ -25,7 +25,7 @@ public enum UnknownCause: String, CaseIterable, Sendable {
     var remedy: String? {
         switch self {
         case .ipv6: "Give the nodes IPv6, or name those that have it in the label quorum_probers."
-        case .pooler: "If the pooler's clients get through, set it up for the user quorum_probe as in docs/databases.md."
+        case .pooler: "If other clients get through, set the server up for the user quorum_probe as in docs/databases.md."
         case .module, .ping, .resolver, .overload, .token, .certificates, .other, .votes: nil
         }
     }

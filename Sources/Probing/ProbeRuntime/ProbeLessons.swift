@@ -16,6 +16,8 @@ public struct ProbeLessons: Sendable {
     public internal(set) var greeting: ServerGreeting = ServerGreeting()
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
+    /// When the latest probe began that was the last chance to prevent a page.
+    public internal(set) var lastChance: ContinuousClock.Instant?
     /// The most recently probed address comes last.
     var databases: [(address: NetworkAddress, tls: TLSAttempts)] = []
 }

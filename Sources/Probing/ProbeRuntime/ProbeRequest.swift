@@ -25,6 +25,9 @@ public final class ProbeRequest: Sendable {
     /// The names that the latest failed probe has looked up, including those of redirects and proxies.
     public var doubtedNames: [String] { lessons.withLock { $0.doubtedNames } }
 
+    /// Records that the next probe is the last one in time to prevent a page, so that it does not rely on an old connection.
+    public func noteLastProbeBeforePage() { lessons.withLock { $0.lastChance = .now } }
+
     /// Creates a request whose probes each begin with a call of `start`.
     ///
     /// - Parameters:

@@ -205,8 +205,11 @@ public final class ProbeRun {
 
     /// Finishes the run as a success.
     ///
-    /// - Parameter note: a caveat for the result's detail, such as that a redirect was not followed.
-    public func succeed(note: String = "") { finish(.success, note) }
+    /// - Parameters:
+    ///   - note: a caveat for the result's detail, such as that a redirect was not followed.
+    ///   - doubt: why other probes of this healthy target may fail. The success then must not be the target's first, because those
+    ///     failures would count afterwards.
+    public func succeed(note: String = "", doubt: FailureDoubt? = nil) { finish(.success, note, doubt: doubt) }
 
     /// Finishes the run as a failure of the target, unless `retry` begins another attempt.
     ///

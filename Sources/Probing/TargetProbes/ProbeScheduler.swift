@@ -132,7 +132,7 @@ final class ProbeScheduler {
 
     private func settlingDoubt(_ ended: ProbeThreads.Ended) -> ProbeThreads.Ended {
         guard ended.latest.result.doubt != nil, !owner.settings.hasBeenUp(ended.target) else { return ended }
-        return (ended.target, ProbeMeasurements.Latest(ended.latest.result.withoutDoubtfulFailure, survey: ended.latest.survey))
+        return (ended.target, ProbeMeasurements.Latest(ended.latest.result.withoutDoubtfulOutcome, survey: ended.latest.survey))
     }
 
     private func judge(_ latest: ProbeMeasurements.Latest, of target: TargetID) {
@@ -160,8 +160,9 @@ final class ProbeScheduler {
         lastStart = loop.now
         let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }
         for (target, lookup) in prober.freshLookups {
-            let names: [String] = ids.position(of: target).map { plans[$0].request.doubtedNames } ?? []
-            for name in names { owner.environment.resolver.recheck(name, searches: lookup == .wholeSearch) }
+            guard let request = ids.position(of: target).map({ plans[$0].request }) else { continue }
+            for name in request.doubtedNames { owner.environment.resolver.recheck(name, searches: lookup == .wholeSearch) }
+            if lookup == .wholeSearch { request.noteLastProbeBeforePage() }
         }
         threads.start(due)
         return due.count

@@ -115,7 +115,7 @@ def test_a_healthy_pgbouncer_is_never_down(site, cleanup, tmp_path, binary):
     node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, doubtful | up), names="a")
 
     def says_what_to_do():
-        assert "2 targets stay unknown: a connection pooler" in " ".join(node.succeed("status").split())
+        assert "2 targets stay unknown: PostgreSQL or its pooler" in " ".join(node.succeed("status").split())
     eventually(says_what_to_do)
     states = dict.fromkeys(doubtful, "unknown") | dict.fromkeys(up, "up")
     node.wait_for(states)

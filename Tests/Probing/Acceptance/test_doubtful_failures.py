@@ -46,6 +46,26 @@ def write_list(directory, targets):
     (directory / "targets.json").write_text(json.dumps(groups))
 
 
+def test_a_pooler_that_passes_on_each_refusal_stays_up(cleanup, tmp_path, binary):
+    """PgBouncer does that if the probes are more than 15 s apart. It then refuses the second connection, or lets it wait."""
+    seconds = {"refusing": LOGIN_FAILS, "waiting": b""}
+    poolers = {name: Pooler(cleanup, ASKS_FOR_PASSWORD) for name in seconds}
+    write_list(tmp_path, {name: (f"127.0.0.1:{pooler.port}", "postgres_ping") for name, pooler in poolers.items()})
+    cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", names="a")
+    cluster.wait_for(dict.fromkeys(poolers, "up"))
+    for name, pooler in poolers.items():
+        pooler.responses = [NO_ROLE, seconds[name]] * 200
+
+    def has_probed():
+        assert len(poolers["waiting"].responses) <= 392
+    eventually(has_probed)
+    for name in poolers:
+        shown = json.loads(cluster.succeed("watch", "show", name, "--json"))
+        assert (shown["target"]["state"], shown["history"]["outages"]) == ("up", [])
+    poolers["refusing"].responses = [LOGIN_FAILS]
+    cluster.wait_for({"refusing": "down", "waiting": "up"})
+
+
 def test_only_a_target_that_has_been_up_goes_down(cleanup, tmp_path, binary):
     network = Network(cleanup, tmp_path)
     hosts = f"{WITHOUT_ROUTE} six.example both.example moved.example\n127.0.0.1 both.example\n"
@@ -85,7 +105,7 @@ def test_only_a_target_that_has_been_up_goes_down(cleanup, tmp_path, binary):
     def names_the_causes():
         status = " ".join(cluster.succeed("status").split())
         for text in ["53 targets stay unknown: the probers have no IPv6 route", "Give the nodes IPv6",
-                     "3 targets stay unknown: a connection pooler has no server for the probes", "as in docs/databases.md"]:
+                     "3 targets stay unknown: PostgreSQL or its pooler does not complete the probes' login", "as in docs/databases.md"]:
             assert text in status
     eventually(names_the_causes)
     assert "this node has no IPv6 route" in cluster.wait_for(states | dict.fromkeys(renamed, "down"))["six-http"]["detail"]

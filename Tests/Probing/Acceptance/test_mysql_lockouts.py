@@ -100,3 +100,20 @@ def test_a_tcp_probe_of_another_server_completes_its_connections(dialogue, conne
 
 def test_logins_pause_after_a_lockout_by_maxscale(connections):
     assert 11 <= connections[locks_out_like_maxscale] <= 25
+
+
+def test_the_last_probe_before_a_page_replaces_a_connection_that_waits(cleanup, tmp_path, binary):
+    """A proxy switches to a standby, and keeps the first connection. The patient target's timeout makes that connection wait on."""
+    def fails_over(client, number):
+        if number > 0:
+            client.sendall(GREETING)
+            client.recv(1024)
+            client.sendall(packet(2, bytes(7)))
+        client.recv(1024)
+    address, timeouts = Mock(cleanup, fails_over).address, {"patient": "5m", "db": "1s"}
+    labels = {"module": "mysql_ping", "__watch_interval__": "1s"}
+    groups = [{"targets": [address], "labels": labels | {"member": name, "__watch_timeout__": time}} for name, time in timeouts.items()]
+    (tmp_path / "targets.json").write_text(json.dumps(groups))
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", "--alert.for=20s", names="a")
+    node.wait_for(dict.fromkeys(timeouts, "up"))
+    assert len(json.loads(node.succeed("watch", "show", "db", "--json"))["history"]["outages"]) == 1

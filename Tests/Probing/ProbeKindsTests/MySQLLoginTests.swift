@@ -235,11 +235,45 @@ struct MySQLLoginTests {
     @Test func `a connection waits ever longer for a frozen server's greeting, and briefly again after the thaw`() {
         var logins = MySQLLogins()
         let start = ContinuousClock.now
-        #expect(connectionsToFrozenServer(&logins, seconds: 0..<1_000, start: start) == [0, 5, 15, 35, 75, 155, 315, 615, 915])
+        #expect(connectionsToFrozenServer(&logins, seconds: 0..<400, start: start) == [0, 5, 15, 35, 75, 155, 235, 315, 395])
         logins.greeted(at: start + .seconds(1_000))
         logins.ended(with: .accepted, after: .zero, at: start + .seconds(1_000))
         #expect(logins.isBlank)
         #expect(connectionsToFrozenServer(&logins, seconds: 1_005..<1_025, start: start) == [1_005, 1_010, 1_020])
+    }
+
+    @Test func `three probers stay below the server's limit of errors for a freeze of 55 minutes`() {
+        var logins = MySQLLogins()
+        let replacedBeforePage = 1
+        #expect(3 * (connectionsToFrozenServer(&logins, seconds: 0..<3_300, start: .now).count + replacedBeforePage) < 100)
+    }
+
+    @Test func `the last probes before their pages have a waiting connection replaced once`() {
+        var logins = MySQLLogins()
+        let start = ContinuousClock.now
+        #expect(connectionsToFrozenServer(&logins, seconds: 0..<110, start: start).last == 75)
+        var replaced: [Int] = []
+        for second in 110..<150 {
+            let now = start + .seconds(second)
+            for target in 0..<50 {
+                let lastChance = start + .milliseconds(115_000 + 80 * target)
+                #expect(logins.plan(timeout: .seconds(5), lastChance: lastChance <= now ? lastChance : nil, at: now) == .join)
+            }
+            if logins.takeReplacement(at: now) { replaced.append(second) }
+            logins.connected()
+        }
+        #expect(replaced == [115])
+    }
+
+    @Test func `a connection that is greeted in time is not replaced`() {
+        var logins = MySQLLogins()
+        let start = ContinuousClock.now
+        let now = start + .seconds(30)
+        _ = connectionsToFrozenServer(&logins, seconds: 0..<30, start: start)
+        #expect(logins.plan(timeout: .seconds(5), lastChance: now, at: now) == .join)
+        logins.greeted(at: now)
+        let isReplaced = logins.takeReplacement(at: now)
+        #expect(!isReplaced)
     }
 
     @Test func `connections that a proxy closes at once do not lengthen the wait for the greeting`() {

@@ -12,6 +12,8 @@ final class DatabaseConversation<Dialogue: DatabaseDialogue> {
     var onFirstSend: (() -> Void)?
     /// Runs for `DatabaseStep.askAgain`, with the connection closed.
     var onAskAgain: (() -> Void)?
+    /// If set, it runs instead of failing the run with `FailureDoubt.ownPool`.
+    var onOwnPool: (() -> Void)?
     private var reader: DatabaseReader<Dialogue>
     private let run: ProbeRun
     private let connection: ProbeConnection
@@ -68,6 +70,7 @@ final class DatabaseConversation<Dialogue: DatabaseDialogue> {
             connection.announcesEndOfTLS = false
             switch verdict {
             case .up(let note): run.succeed(note: note)
+            case .down(_, _, .ownPool?) where onOwnPool != nil: onOwnPool?()
             case .down(let problem, let detail, let doubt): run.fail(problem, detail, doubt: doubt)
             }
         }

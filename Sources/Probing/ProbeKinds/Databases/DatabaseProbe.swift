@@ -56,10 +56,13 @@ private struct Server {
         connect { connection in
             let conversation = conversation(PostgresDialogue(asksForTLS: withTLS, mayAskAgain: mayAskAgain), on: connection)
             conversation.onAskAgain = {
-                run.after(Self.waitForSecondResponse, run.failAsWaitingForPool)
+                run.after(Self.waitForSecondResponse, run.succeedWithoutPool)
                 askPostgres(withTLS: withTLS, mayAskAgain: false)
             }
+            // A refusal that a pooler has passed on shows that its server responds, so the second connection cannot blame the pool.
+            if !mayAskAgain { conversation.onOwnPool = run.succeedWithoutPool }
             run.onTimeout = {
+                guard mayAskAgain else { return run.succeedWithoutPool() }
                 let isLoginWaiting: Bool = conversation.dialogue.hasResponded && conversation.tls != .begun
                 if isLoginWaiting { run.failAsWaitingForPool() } else { run.failAsHanging() }
             }
@@ -79,6 +82,10 @@ private struct Server {
 
 extension ProbeRun {
     func failAsHanging() { fail(DatabaseProblem.hangs, "the server accepted the connection, but did not respond in time") }
+
+    fileprivate func succeedWithoutPool() {
+        succeed(note: "the server behind the pooler responds, but refuses the pool for this probe; see docs/databases.md", doubt: .ownPool)
+    }
 
     /// PgBouncer lets a client that it trusts wait until the server accepts that client's user. Source: its `finish_client_login`.
     fileprivate func failAsWaitingForPool() {

@@ -8,7 +8,11 @@ final class MySQLLogin {
     private let name: String
     private let run: ProbeRun
     private var conversation: DatabaseConversation<MySQLDialogue>?
+    /// Replaces the current connection by a new one.
+    private var reconnect: (() -> Void)?
 
+    /// How often a login that waits asks whether to replace its connection. The probe that wants this may run on another thread.
+    private static let checkInterval: Duration = .milliseconds(500)
     /// How long a TLS handshake may stall. This is the default of MySQL's `connect_timeout`.
     private static let waitForTLS: Duration = .seconds(10)
 
@@ -27,8 +31,10 @@ final class MySQLLogin {
     }
 
     private func giveUpWhenOverdue() {
+        if server.withEntry({ $0.logins.takeReplacement(at: .now) }) { reconnect?() }
+        guard !run.isFinished else { return }
         let left: Duration = server.withEntry { $0.logins.timeLeft(at: .now) }
-        if left > .zero { run.after(left, giveUpWhenOverdue) } else { server.timeOut(run) }
+        if left > .zero { run.after(min(left, Self.checkInterval), giveUpWhenOverdue) } else { server.timeOut(run) }
     }
 
     /// A failed TLS handshake is followed at once by a login without TLS, which resets the server's count of errors.
@@ -37,6 +43,11 @@ final class MySQLLogin {
             server.withEntry { $0.logins.connected() }
             let current = DatabaseConversation(MySQLDialogue(mayUseTLS: mayUseTLS), run: run, connection: connection, serverName: name)
             conversation = current
+            reconnect = { [self] in
+                conversation = nil
+                connection.close()
+                connect(mayUseTLS: mayUseTLS)
+            }
             func giveUpTLS() {
                 guard conversation === current, current.tls == .begun else { return }
                 conversation = nil
@@ -65,8 +76,9 @@ final class MySQLLogin {
         let response: MySQLDialogue.Response? = conversation?.dialogue.response
         let hold: Duration = conversation?.lastSent.map { now - $0 } ?? .zero
         let usedTLS: Bool = conversation?.tls == .complete
-        // The callback refers to the conversation, so neither would be freed.
+        // The callbacks refer to their owners, which would never be freed.
         conversation?.onFirstSend = nil
+        reconnect = nil
         return server.withEntry { entry in
             if usedTLS { entry.logins.tls.succeeded() }
             entry.logins.ended(with: response, after: hold, at: now)

@@ -7,7 +7,8 @@ import ProbeRuntime
 /// one of the server's connections. So only one login is in flight, and logins pause while the server holds them.
 ///
 /// A proxy may turn each connection that is given up before the greeting into a broken handshake, which a frozen server counts when it
-/// thaws. So a connection waits for the greeting ever longer. It is still replaced, because the network may have dropped it.
+/// thaws. So a connection waits for the greeting ever longer. It is still replaced, because the network may have dropped it, or the
+/// proxy may have switched to another server. The last probe before a page has it replaced at once.
 ///
 /// MaxScale locks out an address after some refused logins, and forgets them only after a minute without one. So after a lockout, each
 /// refused login is followed by a pause.
@@ -25,6 +26,8 @@ struct MySQLLogins {
     private var slowLogins: Int = 0
     /// How many logins in a row have waited for the greeting in vain.
     private var ungreetedLogins: Int = 0
+    /// Whether a probe needs a newer connection than the one that waits for the greeting.
+    private var isReplacementDue: Bool = false
     /// The pause after a refused login. It is zero until a lockout, and again after an accepted login.
     private var pauseAfterRefusal: Duration = .zero
     private var pausedUntil: Instant?
@@ -55,7 +58,10 @@ struct MySQLLogins {
     private static let pausePerHold: Int = 30
     /// The least time that a login waits for the greeting. A greeting that is already on its way would become a broken handshake.
     private static let shortestWaitForGreeting: Duration = .seconds(5)
-    private static let longestWaitForGreeting: Duration = .seconds(300)
+    /// The longest wait for the greeting, for the first `earlyLogins`, which last half an hour, and for the later ones. Three probers
+    /// behind one proxy so stay below the server's 100 errors for about an hour.
+    private static let longestWaitForGreeting: (early: Duration, late: Duration) = (.seconds(80), .seconds(300))
+    private static let earlyLogins: Int = 26
     /// The first and the longest `pauseAfterRefusal`. It doubles with each lockout, because several probers may share an address.
     private static let pausesAfterRefusal: ClosedRange<Duration> = .seconds(65)...(.seconds(520))
     /// How long a login waits for its response, and how much longer after each slow login.
@@ -73,7 +79,9 @@ struct MySQLLogins {
     var isHeld: Bool { if flight != nil, case .greeted = stage { true } else { false } }
 
     /// Decides what a new probe does. After `Plan.logIn`, the caller must call `ended`.
-    mutating func plan(timeout: Duration, at now: Instant) -> Plan {
+    ///
+    /// - Parameter lastChance: see `ProbeLessons.lastChance`.
+    mutating func plan(timeout: Duration, lastChance: Instant? = nil, at now: Instant) -> Plan {
         if let pausedUntil, now < pausedUntil { return .knock }
         guard let current = flight else {
             flight = (now, max(timeout, Self.shortestWaitForGreeting))
@@ -83,7 +91,17 @@ struct MySQLLogins {
         }
         if case .greeted(let time) = stage, now - time >= Self.shortestHold { return .knock }
         flight = (current.began, max(current.timeout, timeout))
+        if let lastChance, stage == .connected, lastChance - current.began >= Self.shortestWaitForGreeting { isReplacementDue = true }
         return .join
+    }
+
+    /// Whether the login in flight must now close its connection, and open another one.
+    mutating func takeReplacement(at now: Instant) -> Bool {
+        guard exchange(&isReplacementDue, with: false), stage == .connected, let current = flight else { return false }
+        flight = (now, current.timeout)
+        stage = .connecting
+        ungreetedLogins += 1
+        return true
     }
 
     mutating func connected() { if stage == .connecting { stage = .connected } }
@@ -101,7 +119,8 @@ struct MySQLLogins {
     }
 
     private var waitForGreeting: Duration {
-        min(Self.shortestWaitForGreeting * (1 << min(ungreetedLogins, 8)), Self.longestWaitForGreeting)
+        guard ungreetedLogins < Self.earlyLogins else { return Self.longestWaitForGreeting.late }
+        return min(Self.shortestWaitForGreeting * (1 << ungreetedLogins), Self.longestWaitForGreeting.early)
     }
 
     /// Records the end of the login in flight.
@@ -113,6 +132,7 @@ struct MySQLLogins {
         let hasWaitedInVain: Bool = stage == .connected && response == nil && timeLeft(at: now) <= .zero
         if hasWaitedInVain { ungreetedLogins += 1 } else if response != nil { ungreetedLogins = 0 }
         flight = nil
+        isReplacementDue = false
         if let response {
             latest = (response.verdict, now)
         } else if latest?.verdict == .up() {

@@ -33,8 +33,9 @@ public struct MySQLServer: Hashable, Sendable {
     func probe(_ run: ProbeRun, name: String) {
         let waiter: Waiter = run.waitForSharedProbe()
         var isFirstToKnock: Bool = false
+        let lastChance: MySQLLogins.Instant? = run.withLessons { $0.lastChance }
         let plan: MySQLLogins.Plan = withEntry { entry in
-            let plan: MySQLLogins.Plan = entry.logins.plan(timeout: run.remaining, at: .now)
+            let plan: MySQLLogins.Plan = entry.logins.plan(timeout: run.remaining, lastChance: lastChance, at: .now)
             if plan == .knock { entry.knocking.append(waiter) } else { entry.waiting.append(waiter) }
             isFirstToKnock = entry.knocking.count == 1
             return plan

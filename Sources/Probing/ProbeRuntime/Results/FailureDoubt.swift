@@ -1,7 +1,10 @@
 /// Why a failure may concern only this prober, although the target serves its clients.
 ///
-/// One probe cannot tell. But a target that has been up was probed in the same way, so its failure counts. For any other listed target,
-/// the failure is no result. A one-off probe has no history, and reports the failure.
+/// One probe cannot tell. So the probe's outcome counts for a target that has been up, and is no result for any other listed target. A
+/// one-off probe has no history, and reports its outcome.
+///
+/// A target that has been up was usually probed in the same way. But its history follows its name, also across an edit of its address or
+/// module. After such an edit, a failure that concerns only the probers takes the target down.
 public enum FailureDoubt: Equatable, Sendable {
     /// This machine has no route to the target's IPv6 address.
     case noIPv6Route
@@ -10,8 +13,8 @@ public enum FailureDoubt: Equatable, Sendable {
 }
 
 extension ProbeResult {
-    /// The result for a target that has never been up: a failure with a `doubt` becomes no result.
-    public var withoutDoubtfulFailure: ProbeResult {
+    /// The result for a target that has never been up: an outcome with a `doubt` becomes no result.
+    public var withoutDoubtfulOutcome: ProbeResult {
         guard let doubt else { return self }
         var result: ProbeResult = self
         result.outcome = .noResult(.doubtful(doubt, detail))
