@@ -31,11 +31,13 @@ public struct MaintenanceWindow: Sendable {
     }
 
     /// The window's running and next occurrences, as the plans that the cluster replicates.
-    public func plans(at wall: WallTime) -> [MaintenancePlan] {
+    ///
+    /// - Parameter reason: replaces the window's own reason.
+    public func plans(at wall: WallTime, reason: String? = nil) -> [MaintenancePlan] {
         occurrences(MaintenanceSchedule.occurrencesAhead, at: wall.milliseconds / 1_000).map {
             MaintenancePlan(
                 subject: .labels(labels), start: WallTime(milliseconds: $0.lowerBound * 1_000),
-                end: WallTime(milliseconds: $0.upperBound * 1_000), reason: reason, isRecurring: true)
+                end: WallTime(milliseconds: $0.upperBound * 1_000), reason: reason ?? self.reason, isRecurring: true)
         }
     }
 

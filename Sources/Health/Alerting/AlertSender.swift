@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Diagnostics
 import Findings
 import RaftCore
 import StatusDocuments
@@ -195,7 +196,7 @@ extension AlertSender {
     }
 
     func receiverFailing(_ failure: ReceiverFailure) -> Alert {
-        let urls: [String] = failure.alertmanagers.filter(alertmanagers.indices.contains).map { alertmanagers[$0] }
+        let urls: [String] = failure.alertmanagers.filter(alertmanagers.indices.contains).map { Redaction.address(alertmanagers[$0]) }
         return alert(
             .receiverFailing, ["severity": "warning", "integration": failure.receiver.integration],
             texts: [

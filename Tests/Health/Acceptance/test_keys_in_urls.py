@@ -36,9 +36,12 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
           (urls[4], {"member": "named", "instance": urls[4], "hook": f"https://a/?key={key(12)}"} | public),
           (site.url(key(13), "/child/{}").removeprefix("http://"), {"module": "http_2xx", "quorum_depends_on": urls[6]}),
           *((urls[7], {"member": name} | check) for name, check in checks.items()))
-    source = TargetSource(cleanup, web=(urls[5], {"runbook": WIKI}), typo=(site.url(key(14)), {"quorum_json": f"body.a = {key(15)}"}),
+    source = TargetSource(cleanup, f"/{key(20)}", web=(urls[5], {"runbook": WIKI}),
+                          typo=(site.url(key(14)), {"quorum_json": f"body.a = {key(15)}"}),
                           mistyped=(site.url(key(17)), {"quorum_boyd": key(18)}))
-    alertmanager, [public_address] = Alertmanager(cleanup, tmp_path / "am", webhook), free_addresses(1)
+    alertmanager = Alertmanager(cleanup, tmp_path / "am", webhook, flags=["--cluster.listen-address=", f"--web.route-prefix=/{key(21)}"])
+    alertmanager.url += f"/{key(21)}"
+    [public_address] = free_addresses(1)
     cluster = start_cluster("--watch.file=targets.json", "--watch.interval=300ms", "--alert.for=0s", "--web.enable-probe", *source.flags,
                             "--log.level=debug", f"--web.public-listen-address={public_address}", "--events.responses",
                             f"--alert.alertmanager={alertmanager.url}", names="a")
@@ -55,6 +58,7 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
     for name in [*(name_of(cluster, url) for url in urls[:6]), *checks]:
         webhook.wait_for("firing", "QuorumServerDown", name)
     cluster.succeed("alerts", "silence", urls[0], "--for=1h", f"--reason=see {urls[0]}")
+    assert "Hush" not in cluster.run("alerts", "test").stdout
     assert WIKI in {alert["labels"].get("runbook") for alert in alertmanager.alerts("QuorumServerDown")}
 
     shown = published(cluster) | {"alerts": json.dumps(list(webhook.notifications))}
@@ -73,6 +77,54 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
     shown["log"] = cluster.log()
     assert {outlet: text[max(0, text.index("Hush") - 150):][:200] for outlet, text in shown.items() if "Hush" in text} == {}
     assert key(10) in cluster.succeed("watch", "show", "body")
+
+
+def leaks(cluster):
+    shown = published(cluster) | {"log": cluster.log(), "status": cluster.run("status").stdout}
+    return {outlet: text[max(0, text.index("Hush") - 150):][:200] for outlet, text in shown.items() if "Hush" in text}
+
+
+def test_servers_that_differ_only_in_a_key_stay_apart_and_hide_it_while_they_fail(cleanup, tmp_path, start_cluster):
+    site = TokenSite(cleanup)
+    flags = [f"--{flag}={site.url(key(number), '/{}')}" for number, flag in enumerate(["watch.prometheus", "alert.alertmanager"] * 2)]
+    cluster = start_cluster(*flags, "--watch.prometheus-interval=1s", names="a")
+
+    def has_found_all():
+        status = json.loads(cluster.get("/api/v1/status"))
+        assert len({one["name"] for one in status.get("target_sources", []) if one["stale"]}) == 2
+        assert len({one["url"] for one in status["alerting"]["alertmanagers"] if one.get("error")}) == 2
+        assert {"source_stale", "alertmanager_failing"} <= {one["kind"] for one in status.get("findings", [])}
+        return status["target_sources"][0]["name"]
+    source = eventually(has_found_all)
+    assert sum(series.startswith("quorum_target_source_stale") for series in cluster.metrics()) == 2
+    assert "still polls" in cluster.run("watch", "drop-source", source).stderr
+    assert leaks(cluster) == {}
+
+
+def test_words_about_a_target_hide_its_key_after_it_is_removed(cleanup, tmp_path, start_cluster):
+    site, file = TokenSite(cleanup, key(1), key(2)), tmp_path / "targets.json"
+    url, other = site.url(key(1), "/v3/{}"), site.url(key(2), "/v4/{}")
+    write(file, (url, {}), (other, {"team": "lab"}))
+    always = [{"times": [{"start_time": "00:00", "end_time": "24:00"}], "location": "UTC"}]
+    windows = [{"reason": reason, "labels": {"team": "lab"}, "time_intervals": always} for reason in (f"moving {url}", f"see {WIKI[:-8]}")]
+    (tmp_path / "windows.yml").write_text(json.dumps({"windows": windows}))
+    cluster = start_cluster("--watch.file=targets.json", "--watch.interval=300ms", "--maintenance.file=windows.yml", names="a")
+
+    def is_listed():
+        return {name_of(cluster, url): "up", name_of(cluster, other): "maintenance"}
+    cluster.wait_for(eventually(is_listed))
+    cluster.succeed("maintenance", "on", url, "--for=1h", f"--reason=repairing {url}")
+    cluster.succeed("notice", "add", f"{url} is slow")
+    write(file, (other, {"team": "lab"}))
+    cluster.wait_for({name_of(cluster, other): "maintenance"})
+
+    def has_recorded():
+        timeline = cluster.get("/api/v1/timeline")
+        assert "repairing" in timeline and "is slow" in timeline and "removed" in timeline
+    eventually(has_recorded)
+    planned = cluster.succeed("maintenance", "list")
+    assert "moving" in planned and "Hush" not in planned and WIKI[:-8] in planned
+    assert leaks(cluster) == {}
 
 
 def test_a_new_key_keeps_the_history_and_the_maintenance(cleanup, tmp_path, start_cluster):

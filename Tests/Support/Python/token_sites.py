@@ -34,7 +34,7 @@ class TokenSite:
 class TargetSource:
     """Stands in for a Prometheus whose jobs probe `jobs`: each job's name with its URL and its further labels."""
 
-    def __init__(self, stack, **jobs):
+    def __init__(self, stack, prefix="", **jobs):
         self.jobs = jobs
 
         def target(job, url, labels):
@@ -51,7 +51,7 @@ class TargetSource:
             def log_message(self, *_):
                 pass
         port = serve(stack, ThreadingHTTPServer((HOST, 0), Handler)).server_port
-        self.flags = [f"--watch.prometheus=http://{HOST}:{port}", "--watch.prometheus-interval=1s"]
+        self.flags = [f"--watch.prometheus=http://{HOST}:{port}{prefix}", "--watch.prometheus-interval=1s"]
 
 
 def published(cluster):

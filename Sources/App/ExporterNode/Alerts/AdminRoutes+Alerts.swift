@@ -6,6 +6,7 @@ import MetricsServer
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import WatchList
 
 extension AdminRoutes {
     /// Posts a test alert to each Alertmanager, reads the receivers of that alert and of the heartbeat, and waits for the notification.
@@ -58,7 +59,7 @@ extension AdminRoutes {
     private static func test(_ client: inout AlertmanagerClient, with alert: Alert, of sender: AlertSender, longer: Duration = .zero) async
         -> AlertingDocument.Alertmanager
     {
-        var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: client.url)
+        var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: client.url.published)
         do {
             // Post an empty list first, to learn Alertmanager's clock from the response.
             try await client.post([])

@@ -6,14 +6,16 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import Synchronization
+import WatchList
 
 /// Holds the state of alert delivery (`Delivery`) behind a lock, and summarises it for the metrics, the status and the `HealthSample`.
 final class DeliveryBoard: Sendable {
+    /// The Alertmanagers' URLs, with their keys masked.
     private let urls: [String]
     private let delivery: Mutex<Delivery>
 
     init(urls: [String]) {
-        self.urls = urls
+        self.urls = urls.map(\.published)
         delivery = Mutex(Delivery(alertmanagers: urls.count, at: SystemClock.moment().monotonic))
     }
 

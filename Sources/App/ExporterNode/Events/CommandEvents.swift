@@ -5,6 +5,7 @@ import MetricsServer
 import NodeReplica
 import RaftCore
 import Synchronization
+import WatchList
 
 /// Records an event for each operator command that succeeds or whose outcome is unknown, unless it is a dry run or its handler calls
 /// `affectsNothing`. Every route except `GET` routes counts as a command, so a newly added command is recorded automatically.
@@ -51,15 +52,15 @@ struct CommandEvents: Sendable {
         guard route.method != .get, let inbox = admin.driver.events else { return route }
         let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
         return Route(route.method, route.path, label: route.label, admission: route.admission, workload: route.workload) { request in
-            // Look up the subjects before the command runs, because it may remove them.
+            // Look up the subjects and their keys before the command runs, because it may remove them.
             let selected: [String] = isTrusted ? subjects(of: request) : []
+            let reason: String? = isTrusted ? quotation(of: request) : nil
             let time: Int64 = SystemClock.wall().milliseconds
             let affected: Affected = Affected()
             let response: WebResponse = try await Self.affected.withValue(affected) { try await route.handler(request) }
             let isDryRun: Bool = command == "POST targets" && request.queryValue("dry-run") == "true"
             guard response.status == 200 || response.status == 504, !isDryRun, !affected.isNothing.withLock({ $0 }) else { return response }
             let user: String = isTrusted ? Self.user(of: request) : "a web client"
-            let reason: String? = isTrusted ? ["reason", "text", "source"].lazy.compactMap(request.queryValue).first : nil
             let doubt: String = response.status == 504 ? ", with an unknown outcome" : ""
             let summary: String = "\(Self.words[command] ?? command) by \(user) on \(member)\(doubt)" + (reason.map { ": \"\($0)\"" } ?? "")
             let names: [String] = affected.names.withLock { $0 } ?? selected
@@ -71,6 +72,12 @@ struct CommandEvents: Sendable {
     private static func user(of request: WebRequest) -> String {
         let name: String = request.header("X-Quorum-User")?.removingPercentEncoding ?? request.queryValue("author") ?? ""
         return name.isEmpty ? "an unnamed user" : String(name.unicodeScalars.prefix(maximumUserScalars))
+    }
+
+    /// The words that the event quotes. They are stored masked, because the event outlives the target whose key they may have.
+    private func quotation(of request: WebRequest) -> String? {
+        let words: String? = request.queryValue("reason") ?? request.queryValue("text")
+        return words.map(admin.driver.snapshot.view.targetSet.masking(prose:)) ?? request.queryValue("source")?.published
     }
 
     private func subjects(of request: WebRequest) -> [String] {

@@ -1,4 +1,5 @@
 import ClusterHealth
+import Diagnostics
 import ExporterConfiguration
 import Findings
 import Foundation
@@ -53,7 +54,7 @@ extension WindowFile: SharedContent {
     /// One line for each window whose labels select nothing.
     func unmatched(among targets: [Target]) -> [String] {
         windows.filter { !$0.labels.isEmpty && !targets.contains(where: TargetSelector($0.labels).matches) }.map {
-            "no target matches the window \"\($0.reason)\", which is for \(Documents.title(of: $0.labels))".printable
+            "no target matches the window \"\(Redaction.text($0.reason))\", which is for \(Documents.title(of: $0.labels))".printable
         }
     }
 }

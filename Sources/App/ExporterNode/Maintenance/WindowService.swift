@@ -14,11 +14,19 @@ struct WindowService: Service {
     let driver: NodeDriver
     let findings: FindingBoard
 
-    /// The windows' next occurrences, computed from one read of the file. They are reused until one of them ends, for at most a day.
+    /// The windows' next occurrences, computed from one read of the file and one set of targets. They are reused until one of them
+    /// ends, for at most a day.
     private struct Occurrences {
         let plans: [MaintenancePlan]
-        let reading: Int
+        let inputs: Inputs
         let period: Range<WallTime>
+    }
+
+    /// The targets count, because their keys are masked in a window's reason.
+    private struct Inputs: Equatable {
+        let reading: Int
+        let lastTarget: TargetID
+        let list: ListDigest?
     }
 
     func run() async throws {
@@ -29,8 +37,10 @@ struct WindowService: Service {
                 let now: WallTime = driver.wall
                 var refusal: String?
                 if isAsked(snapshot) {
-                    if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }
-                    refusal = await send(known?.plans ?? [], to: snapshot.view.targetSet.schedule, at: now)
+                    let targetSet: TargetSet = snapshot.view.targetSet
+                    let inputs: Inputs = Inputs(reading: file.readings, lastTarget: targetSet.lastID, list: targetSet.list?.digest)
+                    if known?.inputs != inputs || known?.period.contains(now) != true { known = occurrences(inputs, targetSet, at: now) }
+                    refusal = await send(known?.plans ?? [], to: targetSet.schedule, at: now)
                 }
                 let lines: [String] = refusal.map { ["the maintenance windows do not take effect: \($0)"] } ?? []
                 findings.report([Finding(.windowIgnored, lines: lines, names: [findings.member])], from: "windows")
@@ -46,12 +56,13 @@ struct WindowService: Service {
             && (file.content != nil || snapshot.view.windowHolders.isEmpty)
     }
 
-    private func occurrences(at now: WallTime) -> Occurrences {
-        let reading: Int = file.readings
-        let plans: [MaintenancePlan] = file.content?.windows.flatMap { $0.plans(at: now) } ?? []
+    private func occurrences(_ inputs: Inputs, _ targetSet: TargetSet, at now: WallTime) -> Occurrences {
+        let plans: [MaintenancePlan] = (file.content?.windows ?? []).flatMap { window in
+            window.plans(at: now, reason: targetSet.masking(reasonOfWindow: window.reason))
+        }
         // Recompute after a day at the latest, because the planning horizon moves even if no occurrence ends.
         let end: WallTime = plans.map(\.end).reduce(WallTime(milliseconds: now.milliseconds + 86_400_000), min)
-        return Occurrences(plans: plans, reading: reading, period: now..<max(now, end))
+        return Occurrences(plans: plans, inputs: inputs, period: now..<max(now, end))
     }
 
     /// Asks the leader to replace the schedule's recurring windows by `plans`, unless that would change nothing.

@@ -3,6 +3,7 @@ import AlertmanagerAPI
 import ClusterHealth
 import Synchronization
 import ViewDocuments
+import WatchList
 
 /// The silences that this node has last read, and what they cover.
 actor SilenceBoard {
@@ -18,7 +19,7 @@ actor SilenceBoard {
     private static let matchLasts: Duration = .seconds(5)
 
     init(urls: [String]) {
-        self.urls = urls
+        self.urls = urls.map(\.published)
         listings = urls.map { _ in nil }
     }
 

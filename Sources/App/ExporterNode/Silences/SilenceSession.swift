@@ -4,6 +4,7 @@ import ClusterHealth
 import ExporterConfiguration
 import RaftCore
 import StatusDocuments
+import WatchList
 
 /// Reads and changes the silences of all Alertmanagers, for one `alerts silence` or `alerts unsilence` command.
 ///
@@ -22,7 +23,7 @@ struct SilenceSession {
         fileprivate(set) var alerts: [Alert] = []
         fileprivate(set) var error: String?
 
-        var url: String { client.url }
+        var url: String { client.url.published }
         /// The current time on the Alertmanager's clock, in milliseconds.
         var now: Int64 { SystemClock.wall().milliseconds + millisecondsAhead }
     }

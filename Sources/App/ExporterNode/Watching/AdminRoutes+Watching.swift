@@ -41,14 +41,15 @@ extension AdminRoutes {
         guard driver.snapshot.caughtUp else { throw HTTPError.notCaughtUp }
         let given = request.queryValue("source")
         let names = driver.snapshot.view.targetSet.sources.map(\.name)
-        guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
-            throw HTTPError(409, "refused", "there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))")
+        guard let name = names.first(where: { $0 == given || $0 + "/" == given || $0.published == given }) else {
+            let known: String = names.isEmpty ? "none" : Words.list(names.map(\.published))
+            throw HTTPError(409, "refused", "there is no such source; the cluster has \(known)")
         }
         guard !polledSources.contains(name) else {
             throw HTTPError(409, "refused", "this node still polls \(name). Remove it from --watch.prometheus on all nodes first")
         }
         return try respond(
-            await driver.request(.changeTargetSet(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
+            await driver.request(.changeTargetSet(.dropSource(name)), within: budget(of: request)), done: "\(name.published) is dropped")
     }
 
     /// Makes a target list the active list. With `dry-run=true`, only reports what would change.

@@ -3,6 +3,7 @@ import ExporterConfiguration
 import Findings
 import PrometheusTargets
 import Synchronization
+import WatchList
 
 /// Combines the Prometheus servers' results for the configured scrape pools, because each server may have only some of the pools.
 final class PoolBoard: Sendable {
@@ -22,7 +23,8 @@ final class PoolBoard: Sendable {
                 PoolYield.complaint(about: pool, yields: all.map { $0[pool] })
             }
             findings.report(
-                [Finding(.importIncomplete, of: options.servers.min() ?? server, lines: lines, names: [findings.member])], from: "pools")
+                [Finding(.importIncomplete, of: (options.servers.min() ?? server).published, lines: lines, names: [findings.member])],
+                from: "pools")
         }
     }
 }

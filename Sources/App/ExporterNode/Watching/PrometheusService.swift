@@ -154,9 +154,10 @@ struct PrometheusService: Service {
     }
 
     private func report(_ found: TargetImport) {
-        let lines: [String] = found.ignored.lines.map { "\(server): \($0)" }
+        let lines: [String] = found.ignored.lines.map { "\(server.published): \($0)" }
         findings.report(
-            [Finding(.importIncomplete, of: server, lines: lines, count: found.ignored.count, names: [findings.member])], from: server)
+            [Finding(.importIncomplete, of: server.published, lines: lines, count: found.ignored.count, names: [findings.member])],
+            from: server)
     }
 
     /// Logs the warnings of a poll, except those in `former`, which have been logged already.
@@ -168,9 +169,9 @@ struct PrometheusService: Service {
         switch found.result {
         case .failed(let cause): warnings.append("no targets are imported: \(cause)")
         case .listed(let list) where list.targets.isEmpty: warnings.append("no job has targets to import")
-        case .listed(let list): if warnings != former { logger.info("\(server): lists \(list.countsByModule)") }
+        case .listed(let list): if warnings != former { logger.info("\(server.published): lists \(list.countsByModule)") }
         }
-        for line in warnings where former?.contains(line) != true { logger.warning("\(server): \(line)") }
+        for line in warnings where former?.contains(line) != true { logger.warning("\(server.published): \(line)") }
         if case .listed(let list) = found.result, !list.targets.isEmpty { return warnings }
         return Array((warnings + (former ?? []).filter { !warnings.contains($0) }).prefix(Self.maximumRemembered))
     }

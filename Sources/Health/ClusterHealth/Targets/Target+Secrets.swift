@@ -59,4 +59,10 @@ extension TargetSet {
         let hasOwnKey: Bool = !keys.isEmpty && targets.contains { $0.keys.contains(where: keys.contains) }
         return hasOwnKey ? Redaction.check(text) : Redaction.prose(text)
     }
+
+    /// Like `masking(prose:)`. A reason that the schedule has masked stays so, because a window outlives the target whose key it quotes.
+    public func masking(reasonOfWindow reason: String) -> String {
+        let masked: String = Redaction.check(reason)
+        return schedule.plans.contains { $0.reason == masked } ? masked : masking(prose: reason)
+    }
 }
