@@ -36,8 +36,3 @@ public struct OwnerIndex {
         names[Key(name: name, team: entry.label("team"), severity: entry.label("severity"))]
     }
 }
-
-extension Target {
-    /// What the name of a further target ends with (see `OwnerIndex`): `#TEAM#SEVERITY`, without a label that the target lacks.
-    public var ownerSuffix: String { ["team", "severity"].compactMap(label).map { "#" + $0 }.joined() }
-}

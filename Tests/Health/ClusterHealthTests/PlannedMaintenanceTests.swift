@@ -34,6 +34,24 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [plan(rack("r1"), 500..<600)])
     }
 
+    @Test(arguments: [false, true], [false, true]) mutating func eachTeamKeepsItsMaintenanceWhenAnotherEntryComesFirst(
+        isSwap: Bool, isPlanned: Bool
+    ) throws {
+        func entries(_ teams: [String]) -> TargetSetCommand {
+            let targets = teams.enumerated().map { index, team in
+                Target(name: index == 0 ? "db" : "db#\(team)", address: "db:22", labels: [Target.Label(name: "team", value: team)])
+            }
+            return .apply(TargetList(targets), at: "a")
+        }
+        try leader.take(entries(["lab", "shop"]))
+        if isPlanned { try leader.take(.plan(plan(.target("db"), 0..<300, "by hand"))) } else { try leader.maintain("db", until: 300) }
+        try leader.take(.plan(plan(.target("db#shop"), 500..<600)))
+        try leader.take(entries(isSwap ? ["shop", "lab"] : ["shop"]))
+        #expect(leader.reasons == (isSwap ? ["db#lab": "by hand"] : [:]))
+        leader.reach(550)
+        #expect(leader.reasons == ["db": "planned"])
+    }
+
     @Test mutating func offPlannedEndsNothing() throws {
         for seconds in [0..<100, 500..<600] as [Range<Int64>] { try leader.take(.plan(plan(.target("a"), seconds))) }
         try leader.take(.end(.target("a"), onlyPlans: true))

@@ -103,11 +103,22 @@ extension TargetSet {
 
 extension ClusterHealthView {
     /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
+    /// In a `Takeover`, each team's entry keeps its own.
     ///
     /// The leader writes the inherited maintenance into the log entry, because replicas do not derive it.
     public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
-        let leaving = change.removed.compactMap { id in
+        let takeovers: [Takeover] = targetSet.takeovers(in: change)
+        let movedUp: [TargetID] = takeovers.map { targetSet.rows[$0.further].id }.sorted()
+        let displaced: [(name: String, position: Int)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
+            .sorted { $0.name < $1.name }
+        for takeover in takeovers {
+            let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[takeover.further].id, at: time)
+            guard own != targetSet.maintenance(of: targetSet.rows[takeover.plain].id, at: time) else { continue }
+            change.maintained.append(TargetSetChange.Maintained(target: targetSet.rows[takeover.plain].id, maintenance: own))
+        }
+        let handedOver: Int = change.maintained.count
+        let leaving = change.removed.filter { movedUp.position(of: $0) == nil }.compactMap { id in
             targetSet.maintenance(of: id, at: time).flatMap { maintenance in
                 targetSet.position(of: id).map { (targetSet.targets[$0], id, maintenance) }
             }
@@ -122,12 +133,17 @@ extension ClusterHealthView {
                 // Only a twin that is newer than the removed target inherits its maintenance.
                 guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id else { continue }
                 if let former = targetSet.position(of: heritage.from) { renames.append((targetSet.targets[former].name, target.name)) }
-                guard targetSet.maintenance(of: row.id, at: time) == nil else { continue }
+                guard targetSet.maintenance(of: row.id, at: time) == nil,
+                    !change.maintained.prefix(handedOver).contains(where: { $0.target == row.id })
+                else { continue }
                 change.maintained.append(TargetSetChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
-        for ((position, id), twin) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
-            if let twin { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
+        change.maintained.sort { $0.target < $1.target }
+        for ((position, id), usual) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
+            let formerEntry: Int? = displaced.position(of: change.added[position].name, by: \.name).map { displaced[$0].position }
+            let twin: Int? = formerEntry ?? usual
+            if let twin, formerEntry == nil { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
             let former: Membership.Maintenance? =
                 if let twin {
                     targetSet.maintenance(of: targetSet.rows[twin].id, at: time)
@@ -137,7 +153,7 @@ extension ClusterHealthView {
             guard let maintenance = former, maintenance.holds(at: time) else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
-        let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
+        let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(takeovers, in: targetSet).following(
             renames, listed: targetSet.names(after: change))
         if schedule != targetSet.schedule { change.schedule = schedule }
     }
