@@ -122,10 +122,13 @@ public struct Timeline {
     private static func folded(_ events: [RecordedEvent]) -> [RecordedEvent] {
         var groups: [[Int]] = []
         var open: [String: Int] = [:]
+        // The group of each subject's latest change of the list. A later change must not join an earlier line.
+        var listed: [String: Int] = [:]
         for (position, event) in events.enumerated() {
             let group: Int? = open[event.crowdLikeness].flatMap { group in
                 let isNear: Bool = event.at - events[groups[group][0]].at <= crowdMilliseconds
-                return isNear && !groups[group].contains { events[$0].subjects == event.subjects } ? group : nil
+                let keepsOrder: Bool = event.subjects.allSatisfy { group >= listed[$0] ?? 0 }
+                return isNear && keepsOrder && !groups[group].contains { events[$0].subjects == event.subjects } ? group : nil
             }
             let standsAlone: Bool = event.response != nil || event.fields["of"] == "member"
             if let group, !standsAlone {
@@ -134,6 +137,7 @@ public struct Timeline {
                 open[event.crowdLikeness] = standsAlone ? nil : groups.count
                 groups.append([position])
             }
+            for subject in event.kind == .list ? event.subjects : [] { listed[subject] = group ?? groups.count - 1 }
         }
         let parts: [[Int]] = groups.flatMap { group in group.reduce(0) { $0 + events[$1].count } >= crowd ? [group] : group.map { [$0] } }
         return parts.sorted { $0[0] < $1[0] }.map { events[$0[0]].joined(with: $0.dropFirst().map { events[$0] }) }

@@ -39,6 +39,14 @@ struct TimelineTests {
         #expect(found([0, 4, 9]) == ["0 abc db: x"])
     }
 
+    @Test func `nothing about a target is shown before the edit that added it`() {
+        let events = [
+            RecordedEvent(.list, of: ["a", "b", "c"], "removed", at: 1_000), RecordedEvent(.list, of: ["d"], "added", at: 4_000),
+            RecordedEvent(.list, of: ["d"], "removed", at: 6_000),
+        ]
+        #expect(lines(["a": events]).map { $0.prefix(1) } == ["1", "4", "6"])
+    }
+
     @Test func `a record that begins after a shown event is named`() {
         func missing(besides event: RecordedEvent) -> [String] {
             var (new, old) = (EventPage(), EventPage())
