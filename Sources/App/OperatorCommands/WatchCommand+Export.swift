@@ -53,7 +53,7 @@ extension WatchCommand {
                     description: "\(output.printable) is not replaced, because it would lose a secret: the cluster has only a mask for the "
                         + "label \(label.quoted), and no value in the file fits that mask. Export to another file, and compare both")
             }
-            if let label = export.maskedLabel {
+            for label in export.maskedLabels {
                 WatchCommand.warn("the label \(label.quoted) has xxxxx in place of a secret, because the cluster stores only that mask")
             }
             if let name = export.inexact.first {

@@ -10,8 +10,8 @@ public struct ListExport: Sendable {
     public private(set) var inexact: [String] = []
     /// The name of a label whose mask would replace a secret of the former file, if there is one.
     public private(set) var lostLabel: String?
-    /// The name of a label that is written with a mask, because neither the cluster nor the former file has its value.
-    public private(set) var maskedLabel: String?
+    /// The sorted names of the labels that are written with a mask, because neither the cluster nor the former file has their values.
+    public private(set) var maskedLabels: [String] = []
     /// The groups, ordered by the name of each group's first target.
     private var groups: [(labels: [Target.Label], targets: [String])] = []
 
@@ -40,7 +40,7 @@ public struct ListExport: Sendable {
         lostLabel = former.firstLoss(among: all)?.name
         // A masked name works as well as the full one.
         let names: [String] = ["member", Dependencies.label]
-        maskedLabel = all.first { $0.check == nil && !names.contains($0.name) && $0.value.contains(Redaction.mask) }?.name
+        maskedLabels = Set(all.filter { $0.check == nil && $0.value.contains(Redaction.mask) }.map(\.name)).subtracting(names).sorted()
     }
 
     /// The file as YAML. A user can append a group to the text, so an empty list is written as a group without targets.

@@ -18,7 +18,7 @@ public enum Redaction {
         case label
         /// For a person's own words, such as a reason or the label `member`. A weak name is enough, but the path stays.
         case prose
-        /// For any message. It also masks each part of a URL's path, and each value, that has a `SecretShape`.
+        /// For any message. It also masks each part of a URL's path or fragment, and each value, that has a `SecretShape`.
         case text
         /// Like `text`, for one address, which may lack a scheme.
         case address
@@ -33,7 +33,7 @@ public enum Redaction {
             var masked: String = text
             if survey.hasUser { masked = replacing(in: masked, SecretFinder.users) }
             if survey.hasParameter { masked = replacing(in: masked) { SecretFinder.parameters(in: $0, rule: self, until: "&#\" \n") } }
-            guard survey.hasRun, self == .text || self == .address || self == .check else { return masked }
+            guard survey.hasRun || survey.hasParameter, self == .text || self == .address || self == .check else { return masked }
             masked = replacing(in: masked) { SecretFinder.shapedParts(in: $0, isAddress: self == .address) }
             return self == .check ? replacing(in: masked) { SecretShape.runs(in: $0, $0.indices) } : masked
         }

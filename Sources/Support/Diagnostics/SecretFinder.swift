@@ -1,7 +1,7 @@
 /// Finds the places in a text that `Redaction` masks. Each result is sorted, and nothing is copied.
 enum SecretFinder {
-    /// Where in a URL a byte is.
-    private enum Part { case outside, host, path, query, fragment }
+    /// Where in a URL a byte is. A `suffix` follows a further `#`, which only a target's name has.
+    private enum Part { case outside, host, path, query, fragment, suffix }
 
     private static let at: UInt8 = UInt8(ascii: "@")
     private static let colon: UInt8 = UInt8(ascii: ":")
@@ -58,14 +58,15 @@ enum SecretFinder {
                 valueEnd = end(bytes, from: position + 1, before: ends)
                 lastRun = rule == .former ? -1 : SecretShape.runs(in: bytes, position + 1..<valueEnd).last?.lowerBound ?? -1
             }
-            guard rule.masks(SecretName(text(bytes, start..<position)), hasShape: lastRun > position) else { continue }
+            let hasShape: Bool = lastRun > position || SecretShape.isBase64(bytes, position + 1..<valueEnd)
+            guard rule.masks(SecretName(text(bytes, start..<position)), hasShape: hasShape) else { continue }
             found.append(position + 1..<valueEnd)
             position = valueEnd
         }
         return found
     }
 
-    /// The parts of each URL's path, and the values of its query, that have a `SecretShape`.
+    /// The parts of each URL's path and fragment, and the values of its query, that have a `SecretShape`.
     ///
     /// - Parameter isAddress: whether the whole text is one address, which may have spaces and lack a scheme.
     static func shapedParts(in bytes: Span<UInt8>, isAddress: Bool) -> [Range<Int>] {
@@ -98,22 +99,31 @@ enum SecretFinder {
     /// The part that begins after the byte at `position`, or nil if that byte is no separator.
     private static func part(after part: Part, _ bytes: Span<UInt8>, at position: Int) -> Part? {
         switch (part, bytes[position]) {
-        case (.outside, slash), (.fragment, slash): followsScheme(bytes, position + 1) ? .host : nil
+        case (.outside, slash), (.fragment, slash), (.suffix, slash): followsScheme(bytes, position + 1) ? .host : nil
         case (.outside, _): nil
         case (.host, slash): followsScheme(bytes, position + 1) || followsScheme(bytes, position + 2) ? .host : .path
         case (.path, slash): .path
-        case (_, hash), (.fragment, question), (.fragment, ampersand): .fragment
+        case (.fragment, hash), (.suffix, hash): .suffix
+        case (_, hash), (.fragment, question), (.fragment, ampersand), (.suffix, question), (.suffix, ampersand): .fragment
         case (_, question), (.query, ampersand): .query
         default: nil
         }
     }
 
     private static func secret(in bytes: Span<UInt8>, _ piece: Range<Int>, of part: Part) -> Range<Int>? {
-        guard part != .outside, part != .host, let first = SecretShape.runs(in: bytes, piece).first else { return nil }
-        guard part != .path else { return piece }
-        if let mark = (piece.lowerBound..<first.lowerBound).first(where: { bytes[$0] == equals }) { return mark + 1..<piece.upperBound }
-        // A target's name has its module and hostname after a `#`, so a fragment counts only if it has a parameter.
-        return part == .query ? piece : nil
+        guard part != .outside, part != .host else { return nil }
+        let first: Range<Int>? = SecretShape.runs(in: bytes, piece).first
+        guard part != .path else { return first == nil ? nil : piece }
+        let start: Range<Int> = piece.lowerBound..<(first?.lowerBound ?? piece.upperBound)
+        if let mark = start.first(where: { bytes[$0] == equals }) {
+            let value: Range<Int> = mark + 1..<piece.upperBound
+            return first != nil || SecretShape.isBase64(bytes, value) ? value : nil
+        }
+        guard first != nil else { return nil }
+        guard part != .query else { return piece }
+        if let mark = start.last(where: { bytes[$0] == slash }) { return mark + 1..<piece.upperBound }
+        // A target's name can have a host name after its module, and host names stay.
+        return part == .suffix && piece.contains { bytes[$0] == UInt8(ascii: ".") } ? nil : piece
     }
 
     private static func followsScheme(_ bytes: Span<UInt8>, _ position: Int) -> Bool {

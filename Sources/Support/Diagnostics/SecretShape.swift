@@ -2,8 +2,9 @@
 ///
 /// - a UUID;
 /// - a run of 20 letters and digits with both kinds, such as `9aa3d95b3bc440fa88ea12eaa4456161`;
-/// - a run of 20 with both cases and a digit, which may include `-` and `_`, unless it only joins words, numbers and dates. So
-///   `AAH-dqTcvCH1_vGWJxfSeofS` is a secret, and `Release-Notes-2024-Q3` is none.
+/// - a run of 20 with both cases and a digit, which may include `-` and `_`, unless it joins words, numbers and dates, or reads
+///   like a title. So `AAH-dqTcvCH1_vGWJxfSeofS` is a secret, and `Release-Notes-2024-Q3` and `Getting-Started-With-OAuth2` are none;
+/// - a parameter's whole value in standard base64.
 enum SecretShape {
     static let minimumLength: Int = 20
     private static let uuidLengths: [Int] = [8, 4, 4, 4, 12]
@@ -20,6 +21,7 @@ enum SecretShape {
 
         var letters: Int { length - digits }
         var isSecret: Bool { length >= minimumLength && digits > 0 && letters > 0 }
+        var hasAllKinds: Bool { digits > 0 && capitals > 0 && letters > capitals }
         var isWordOrNumber: Bool { digits == 0 ? !hasInnerCapital : letters <= 2 && hasOnlyMarks }
 
         mutating func add(_ byte: UInt8) {
@@ -34,6 +36,70 @@ enum SecretShape {
             }
             length += 1
         }
+    }
+
+    /// Tells language from random characters, which switch between digits and both cases at about four of ten places.
+    private struct Texture {
+        private(set) var length: Int = 0
+        /// The places where a capital follows a small letter, or where a letter and a digit meet.
+        private var switches: Int = 0
+        private var letters: Int = 0
+        /// The letters in words. A word has a vowel and at least three letters, of which only the first may be a capital.
+        private var wordLetters: Int = 0
+        private var word: (length: Int, hasVowel: Bool) = (0, false)
+        private var last: UInt8 = 0
+
+        /// Fewer than 1 in 1,000 random keys of 22 characters pass this. The limit of six switches keeps a long prefix from hiding a key.
+        var isTitle: Bool { switches <= 6 && switches * 6 <= length && (wordLetters + lettersOfOpenWord) * 2 >= letters }
+        var isRandom: Bool { switches * 5 >= length }
+        private var lettersOfOpenWord: Int { word.length >= 3 && word.hasVowel ? word.length : 0 }
+
+        mutating func add(_ byte: UInt8) {
+            let isSmall: Bool = byte.isASCIILetter && byte >= UInt8(ascii: "a")
+            let followsSmall: Bool = last.isASCIILetter && last >= UInt8(ascii: "a")
+            if byte.isASCIILetter ? last.isASCIIDigit || (followsSmall && !isSmall) : byte.isASCIIDigit && last.isASCIILetter {
+                switches += 1
+            }
+            if !isSmall {
+                wordLetters += lettersOfOpenWord
+                word = (0, false)
+            }
+            if byte.isASCIILetter {
+                letters += 1
+                word = (word.length + 1, word.hasVowel || "aeiouy".utf8.contains(byte | 0x20))
+            }
+            length += 1
+            last = byte
+        }
+    }
+
+    /// Whether all of `range` is a key in standard base64, whose `+`, `/` and `=` may be percent-encoded.
+    ///
+    /// Paths and search words have the same characters. But they have more separators, or they are not random enough.
+    static func isBase64(_ bytes: Span<UInt8>, _ range: Range<Int>) -> Bool {
+        guard range.count >= minimumLength else { return false }
+        var whole: Piece = Piece()
+        var texture: Texture = Texture()
+        var isPadded: Bool = false
+        var position: Int = range.lowerBound
+        while position < range.upperBound {
+            var byte: UInt8 = bytes[position]
+            position += 1
+            if byte == UInt8(ascii: "%"), position + 2 <= range.upperBound {
+                byte = UInt8(SecretFinder.text(bytes, position..<position + 2), radix: 16) ?? byte
+                position += 2
+            }
+            if byte == UInt8(ascii: "=") {
+                isPadded = true
+                continue
+            }
+            let isSeparator: Bool = byte == UInt8(ascii: "+") || byte == UInt8(ascii: "/")
+            guard !isPadded, isSeparator || byte.isASCIILetter || byte.isASCIIDigit else { return false }
+            if !isSeparator { whole.add(byte) }
+            texture.add(byte)
+        }
+        let separators: Int = texture.length - whole.length
+        return texture.length >= minimumLength && whole.hasAllKinds && texture.isRandom && separators * 6 <= texture.length
     }
 
     /// The runs of letters, digits, `-` and `_` within `range` that have a secret. An escape such as `%20` ends a run.
@@ -72,7 +138,10 @@ enum SecretShape {
             if !piece.isWordOrNumber { hasOnlyWords = false }
             piece = Piece()
         }
-        return !hasOnlyWords && whole.digits > 0 && whole.capitals > 0 && whole.letters > whole.capitals
+        guard !hasOnlyWords, whole.hasAllKinds else { return false }
+        var texture: Texture = Texture()
+        for position in run { texture.add(bytes[position]) }
+        return !texture.isTitle
     }
 }
 

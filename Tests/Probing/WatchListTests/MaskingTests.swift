@@ -122,16 +122,46 @@ import Testing
             ListExport(list.targets, modules: .builtIn, replacing: ReplacedFile(Array(text.utf8), isJSON: false))
         }
         let same = export(over: file, list)
-        #expect(same.lostLabel == nil && same.maskedLabel == nil && same.inexact.isEmpty)
+        #expect(same.lostLabel == nil && same.maskedLabels.isEmpty && same.inexact.isEmpty)
         #expect(try loaded(same.yaml).formerLists.last == loaded(file).formerLists.last, "each target has its own secret")
         #expect(export(over: file.replacing("=t0x", with: "=new"), list).lostLabel == "hook")
         #expect(export(over: file + "]", list).lostLabel == "hook")
         let fresh = export(over: "[]", list)
-        #expect(fresh.lostLabel == nil && fresh.maskedLabel == "hook")
+        #expect(fresh.lostLabel == nil && fresh.maskedLabels == ["hook"])
         #expect(try loaded(fresh.yaml).list == list)
 
         let link = "- {targets: [db], labels: {runbook: 'https://wiki/view?key=OPS'}}"
         let stored = try #require(try loaded(link).formerLists.first)
         #expect(export(over: link, stored).yaml.contains("?key=OPS"))
+    }
+
+    @Test func anExportNamesEachLabelThatHasOnlyAMask() throws {
+        let file = "- {targets: [db, web], labels: {dash: 'https://a/?token=S', runbook: 'https://wiki/view?key=OPS'}}"
+        let stored = try #require(try loaded(file).formerLists.first)
+        #expect(ListExport(stored.targets, modules: .builtIn).maskedLabels == ["dash", "runbook"])
+    }
+
+    @Test(arguments: ["#/share/", "?authKey=S&x=1#", "?token=S#"])
+    func aKeyInTheFragmentLeavesTheName(before: String) throws {
+        let url = "http://h.example/\(before)\(key)"
+        let reading = try loaded("- {targets: ['\(url)', '\(url)1']}\n- {targets: ['\(url)'], labels: {module: icmp}}")
+        let list = reading.list
+        let names = list.targets.map(\.name)
+        #expect(Set(names) == [url.published, url.published + "#icmp", (url + "1").published] && !names.joined().contains(key))
+        #expect(list.maskingSecrets() == nil && list.targets.count(where: MaintenancePlan.Subject.target(url).covers) == 1)
+        #expect(try loaded(ListExport(list.targets, modules: .builtIn).yaml).list == list)
+
+        let former = try #require(reading.formerLists.first)
+        #expect(former.namesPublishingASecret.count == 3)
+        #expect(Set(former.targets.map { MaskedName.outline(of: $0.name) }) == Set(names.map(MaskedName.outline)))
+        let exported = try loaded(ListExport(former.targets, modules: .builtIn).yaml).list
+        #expect(exported.targets.count == 3 && !exported.targets.contains { $0.name.contains(key) })
+    }
+
+    @Test(arguments: ["http://h.example/", "http://h.example/?token=S"])
+    func aTeamIsNoKey(url: String) throws {
+        let teams = ["PlatformEngineering2024", "PlatformEngineering2025"]
+        let list = try loaded(teams.map { "- {targets: ['\(url)'], labels: {team: \($0)}}\n" }.joined()).list
+        #expect(list.targets.count == 2 && list.targets[1].name.hasSuffix("#" + teams[1]) && list.namesPublishingASecret.isEmpty)
     }
 }

@@ -11,6 +11,11 @@ import Testing
         ("https://hc.example/550e8400-e29b-41d4-a716-446655440000/start?a=1#icmp", "https://hc.example/xxxxx/start?a=1#icmp"),
         ("https://a.b/?code=\(key)==&lang=de", "https://a.b/?code=xxxxx&lang=de"), ("https://a?\(key)", "https://a?xxxxx"),
         ("https://a/?user[id]=\(key)", "https://a/?user[id]=xxxxx"), ("https://a/?authKey=short", "https://a/?authKey=xxxxx"),
+        ("https://a/#/share/123e4567-e89b-12d3-a456-426614174000", "https://a/#/share/xxxxx"),
+        ("https://a/?authKey=S&x=1#\(key)", "https://a/?authKey=xxxxx&x=1#xxxxx"), ("https://a/#3f2a#\(key)", "https://a/#3f2a#xxxxx"),
+        ("https://a/?x=ab3+dE5gH7jK/9mN1pQ3sT5vX+zAb3dE5gH7jK9=&y=1", "https://a/?x=xxxxx&y=1"),
+        ("https://a/?x=ab3%2BdE5gH7jK%2f9mN1pQ3sT5vX%2BzAb3dE5gH7jK9%3D", "https://a/?x=xxxxx"),
+        ("https://a/Production-Service-Account-Read-Only-Token-aB3dE5gH-jK9m", "https://a/xxxxx"),
         ("https://a/#id=\(key)-http://b", "https://a/#id=xxxxx"),
         ("https://a/#access_token=short", "https://a/#access_token=xxxxx"), ("https://a/?key=OPS", "https://a/?key=xxxxx"),
     ])
@@ -28,12 +33,32 @@ import Testing
     ])
     func wordsDatesAndHostsStay(address: String) { #expect(Redaction.address(address) == address && Redaction.text(address) == address) }
 
+    @Test(arguments: [
+        "How-To-Configure-S3-Backups", "Getting-Started-With-OAuth2", "Release-Notes-For-Version2", "Windows-11-Upgrade-Guide-24H2",
+        "Ubuntu-24.04-LTS-x86_64-Server.iso", "Deploying-K8s-On-EC2", "PostgreSQL-15-Release-Notes", "AWS-EC2-IPv6-Setup-Guide",
+        "iPhone-15-Pro-Max-256GB", "/api/v2/getUserProfile/byId", "%2Fapi%2Fv2%2Fns%2Fk8s%2Fec2%2FS3Bucket", "How+To+Configure+S3+Backups",
+        "RTX+4090+Ti+24GB+GDDR6X+vs", "SELECT+count+FROM+myTable2", "/users/aB3dE5/files/Report",
+    ])
+    func titlesPathsAndSearchWordsStay(words: String) {
+        for address in ["/", "/?q=", "/#", "/#/docs/"].map({ "https://a" + $0 + words }) { #expect(Redaction.address(address) == address) }
+    }
+
+    @Test func almostEveryRandomKeyIsMasked() {
+        var dice = Dice(seed: 3)
+        let letters = "abcdefghijklmnopqrstuvwxyz"
+        for (place, marks) in [("/", "-_"), ("/#", "-_"), ("/?x=", "+/")] {
+            let alphabet: String = letters + letters.uppercased() + "0123456789" + marks
+            let addresses: [String] = (0..<1_000).map { _ in "https://a" + place + dice.text(alphabet, 43) }
+            #expect(addresses.count { Redaction.address($0) == $0 } <= 5, "\(place)")
+        }
+    }
+
     @Test func aLabelKeepsItsPathAndAHarmlessValue() {
         let id = Self.key
         for link in ["https://wiki/view?key=OPS", "https://wiki/?project_key=OPS", "https://docs/d/\(id)/edit", "https://docs/?id=\(id)"] {
             #expect(Redaction.label(link) == link)
         }
-        for query in ["key=\(id)", "code=\(id)", "token=a", "api_key=a", "authKey=a", "sig=a"] {
+        for query in ["key=\(id)", "code=\(id)", "token=a", "api_key=a", "authKey=a", "sig=a", "key=ab3+dE5gH7jK/9mN1pQ3sT5vX"] {
             #expect(Redaction.label("https://a/?" + query).hasSuffix("=xxxxx"), "\(query)")
         }
     }

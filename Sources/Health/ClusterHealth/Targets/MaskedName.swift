@@ -31,17 +31,17 @@ public struct MaskedName: Sendable {
     }
 
     /// Masks a whole name, which may end with a suffix such as `#icmp`. Returns nil if the name has no secret.
-    public init?(_ name: String, rule: Redaction.Rule = .address) {
+    ///
+    /// - Parameter harmless: a further suffix, which is known to have no secret.
+    public init?(_ name: String, followedBy harmless: String = "", rule: Redaction.Rule = .address) {
         let whole: String = rule.masking(name)
         guard whole != name else { return nil }
-        let mark: String.Index = name.utf8.firstIndex(of: UInt8(ascii: "#")) ?? name.endIndex
-        let address: String = String(name[..<mark])
-        let suffix: String = String(name[mark...])
-        if suffix.isEmpty || rule.masking(address) + suffix == whole {
-            self.init(address: address, suffix: suffix, rule: rule)
-        } else {
-            self.init(address: name, rule: rule)
-        }
+        // The suffix begins at the first `#`, or at the second one if the URL's fragment has a secret.
+        let marks: [String.Index] = name.utf8.indices.filter { name.utf8[$0] == UInt8(ascii: "#") }
+        let end: String.Index =
+            marks.prefix(rule == .former ? 1 : 2).first { rule.masking(String(name[..<$0])) + String(name[$0...]) == whole }
+            ?? name.endIndex
+        self.init(address: String(name[..<end]), suffix: String(name[end...]) + harmless, rule: rule)
     }
 
     public func text(bits: Int = 16) -> String { masked + end(bits: bits) }
@@ -64,10 +64,10 @@ public struct MaskedName: Sendable {
     /// What a name or a label has in common with its masked forms, and with the same text after its secret is replaced. Nil if it has
     /// neither a secret nor a mask.
     public static func outline(of text: String) -> String? {
-        var parts: [Substring] = Redaction.address(text).split(separator: "#", omittingEmptySubsequences: false)
-        guard let last = parts.lastIndex(where: { $0.contains(Redaction.mask) }) else { return nil }
-        if last + 1 < parts.count, isChecksum(parts[last + 1]) { parts.remove(at: last + 1) }
-        return parts.joined(separator: "#")
+        let parts: [Substring] = Redaction.address(text).split(separator: "#", omittingEmptySubsequences: false)
+        let hasMask: [Bool] = parts.map { $0.contains(Redaction.mask) }
+        guard hasMask.contains(true) else { return nil }
+        return parts.indices.filter { $0 == 0 || !hasMask[$0 - 1] || !isChecksum(parts[$0]) }.map { parts[$0] }.joined(separator: "#")
     }
 
     private func end(bits: Int) -> String { (checksum.map { "#" + String($0 >> UInt64(64 - bits), radix: 16) } ?? "") + suffix }

@@ -15,7 +15,14 @@ extension Target {
     }
 
     /// The target's name as it must be published, or nil if the name has no secret.
-    public var maskedName: MaskedName? { Redaction.address(name) == name ? nil : MaskedName(name, rule: nameRule) }
+    public var maskedName: MaskedName? {
+        guard Redaction.address(name) != name else { return nil }
+        // These words make a name unique. Only the target can tell them from a key in its URL's fragment.
+        let suffixes: [String] = [module, hostname, label("team") ?? "", label("severity") ?? ""]
+        var rest: Substring = name[...]
+        for suffix in suffixes.reversed() where !suffix.isEmpty && rest.hasSuffix("#" + suffix) { rest = rest.dropLast(suffix.count + 1) }
+        return MaskedName(String(rest), followedBy: String(name[rest.endIndex...]), rule: nameRule)
+    }
 
     /// How one of the target's labels is masked. A label that names a parent is masked like a name. So is one that repeats a secret of
     /// the target's own address, as `instance` does.
