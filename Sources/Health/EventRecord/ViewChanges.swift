@@ -128,11 +128,15 @@ struct ViewChanges {
         for heir in heirs {
             let target: Target = after[heir.new]
             let former: String = before[heir.old].name
-            if left.removeValue(forKey: former) != nil {
+            let isRenamed: Bool = left.removeValue(forKey: former) != nil
+            // The timeline masks the former name too, so both names would read alike.
+            let isOnlyMasked: Bool = isRenamed && MaskedName(former)?.matches(target.name) == true
+            if isRenamed, !isOnlyMasked {
                 events.append(RecordedEvent(.list, of: [former], summary("renamed", target), detail: ", to \(target.name)", at: time))
             }
-            events.append(
-                RecordedEvent(.list, of: [target.name], summary("added", target), detail: ", with the history of \(former)", at: time))
+            let detail: String = isOnlyMasked ? ", to mask a secret" : ", with the history of \(former)"
+            let verb: String = isOnlyMasked ? "renamed" : "added"
+            events.append(RecordedEvent(.list, of: [target.name], summary(verb, target), detail: detail, at: time))
             events[events.count - 1].formerName = RecordedEvent.key(former)
         }
         for position in left.values.sorted() { changes[summary("removed", before[position]), default: []].append(before[position].name) }

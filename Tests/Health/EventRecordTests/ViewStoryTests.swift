@@ -67,6 +67,14 @@ struct ViewStoryTests {
         #expect(lines() == expected)
     }
 
+    @Test mutating func `a name that only gets its mask is one event`() throws {
+        let url = "http://a/9aa3d95b3bc440fa88ea12eaa4456161"
+        let masked = try #require(MaskedName(url)).text()
+        list(url, "one:80", at: 10)
+        list(masked, "one:80", at: 20)
+        #expect(lines().filter { $0.hasPrefix("20 ") } == ["20 \(masked) renamed by a list, to mask a secret"])
+    }
+
     @Test mutating func `a failure in maintenance is told once, and has no length`() {
         var change = TargetSetChange()
         change.maintained = [
