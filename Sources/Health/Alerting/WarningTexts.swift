@@ -110,7 +110,7 @@ extension OwnProbes {
     private var failures: String? {
         let failed: Int = recent.codes.count { $0 < 0 }
         guard let limit = thresholds.unreliableFailures, failed * 3 >= limit else { return nil }
-        return "\(failed) of \(recent.codes.count { $0 != 0 }) probes failed"
+        return "\(failed) of \(recent.codes.count { $0 != 0 }) probes failed (threshold \(limit))"
     }
 
     private func expiry(of title: String, at now: WallTime) -> String? {

@@ -47,7 +47,7 @@ struct WarningAlertTests {
         #expect(try successor.summaries(at: 90_000, codes: [900_000]) == ["Shop is slow, since 1970-01-01 02:10 UTC"])
     }
 
-    @Test(arguments: [(19, ": 19 of 60 probes failed"), (1, ": at least 6 of 60 probes failed")])
+    @Test(arguments: [(19, ": 19 of 60 probes failed (threshold 6)"), (1, ": at least 6 of 60 probes failed")])
     func `failures are counted where they support the warning`(failed: Int, text: String) throws {
         var leader: Leader = Leader(warnings: ["unreliable"])
         #expect(try leader.summaries(at: 0, codes: (0..<60).map { $0 < failed ? -1 : 1 }) == ["Shop is unreliable\(text), since 00:00 UTC"])
