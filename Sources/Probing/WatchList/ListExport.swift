@@ -24,7 +24,9 @@ public struct ListExport: Sendable {
         // The key is bytes, because `String` equates canonically equivalent texts, whose digests differ.
         var positions: [[[UInt8]]: Int] = [:]
         for target in TargetList(targets).targets {
-            let spelling: TargetSpelling = TargetSpelling(of: target, modules: modules)
+            let spelling: TargetSpelling =
+                former.entriesWithFragment[target.name].flatMap { TargetSpelling(of: target, writtenAs: $0, modules: modules) }
+                ?? TargetSpelling(of: target, modules: modules)
             if !spelling.isExact { inexact.append(target.name) }
             let labels: [Target.Label] = spelling.labels.map {
                 Target.Label(name: $0.name, value: former.value(behind: $0, of: spelling.text) ?? $0.value)

@@ -2,10 +2,13 @@ import ClusterHealth
 import Diagnostics
 import DocumentFiles
 
-/// The secrets in the labels of a file that an export replaces. The cluster stores only their masks, so the export takes them from here.
+/// The secrets in the labels and fragments of a file that an export replaces. The cluster stores only their masks, so the export takes them
+/// from here.
 public struct ReplacedFile: Sendable {
     /// The labels' values that have a secret, by each of their masked forms.
     private var secrets: [String: [Written]] = [:]
+    /// The entries under `targets` that have a fragment and a secret, by each of their masked forms. No address stores a fragment.
+    private(set) var entriesWithFragment: [String: String] = [:]
     /// Whether the file has a secret, but is no valid YAML or JSON.
     private var hasUnreadSecret: Bool = false
 
@@ -28,6 +31,10 @@ public struct ReplacedFile: Sendable {
         for group in root.elements {
             guard case .map(let keys) = group.content else { continue }
             let entries: Set<String> = Set(keys.filter { $0.key.lowercased() == "targets" }.flatMap(\.value.elements).compactMap(\.text))
+            for entry in entries.sorted() where entry.contains("#") {
+                guard let masked = MaskedName(entry) else { continue }
+                for form in MaskedName.widths.map(masked.text) { entriesWithFragment[form] = entry }
+            }
             guard case .map(let labels) = keys.last(where: { $0.key.lowercased() == "labels" })?.value.content else { continue }
             for label in labels where Target.Check(rawValue: label.key) == nil && !label.key.hasPrefix("__") {
                 guard let value = label.value.text, let masked = MaskedName(value) else { continue }

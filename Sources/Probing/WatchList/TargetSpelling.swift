@@ -34,6 +34,14 @@ struct TargetSpelling {
         }
     }
 
+    /// The spelling with the entry from which the target's name was masked. Nil if it would need the label `member`, which is published.
+    init?(of stored: Target, writtenAs entry: String, modules: ListModules) {
+        var target: Target = stored
+        target.name = entry
+        self.init(of: target, modules: modules)
+        guard isExact, text == entry, !labels.contains(where: { $0.name == "member" }) else { return nil }
+    }
+
     private init(text: String, labels: [Target.Label]) {
         self.text = text
         self.labels = labels

@@ -144,12 +144,15 @@ import Testing
     @Test(arguments: ["#/share/", "?authKey=S&x=1#", "?token=S#"])
     func aKeyInTheFragmentLeavesTheName(before: String) throws {
         let url = "http://h.example/\(before)\(key)"
-        let reading = try loaded("- {targets: ['\(url)', '\(url)1']}\n- {targets: ['\(url)'], labels: {module: icmp}}")
+        let file = "- {targets: ['\(url)', '\(url)1']}\n- {targets: ['\(url)'], labels: {module: icmp}}"
+        let reading = try loaded(file)
         let list = reading.list
         let names = list.targets.map(\.name)
         #expect(Set(names) == [url.published, url.published + "#icmp", (url + "1").published] && !names.joined().contains(key))
         #expect(list.maskingSecrets() == nil && list.targets.count(where: MaintenancePlan.Subject.target(url).covers) == 1)
         #expect(try loaded(ListExport(list.targets, modules: .builtIn).yaml).list == list)
+        let replacement = ListExport(list.targets, modules: .builtIn, replacing: ReplacedFile(Array(file.utf8), isJSON: false)).yaml
+        #expect(try loaded(replacement).list == list && [url, url + "1"].allSatisfy { replacement.contains("\"\($0)\"") })
 
         let former = try #require(reading.formerLists.first)
         #expect(former.namesPublishingASecret.count == 3)
