@@ -1,6 +1,11 @@
 # Compiles the program, and makes the same image as `make container`. See docs/docker.md.
 #
 #     docker build --tag quorum-exporter .
+#
+# Options of the build:
+# - If you build from an archive or a git worktree, add `--build-arg QUORUM_COMMIT=COMMIT`, so that `--version` names the commit.
+# - You can replace Mozilla's CAs with a PEM file of your own: `docker build` takes the file `ca-bundle.crt` from the root of the clone, and
+#   `make` takes `CA_BUNDLE=FILE`.
 
 # Debian 12, as for the packages: a later glibc or RE2 would change what is linked into the program.
 FROM docker.io/library/swift:6.3-bookworm AS tools

@@ -1,4 +1,13 @@
 # Three nodes, Prometheus, Alertmanager and Grafana on one machine. Run `make container` first. See docs/docker.md.
+#
+# The services' addresses:
+# - the nodes `a`, `b` and `c`: `127.0.0.1:10310`, `127.0.0.1:10320` and `127.0.0.1:10330`
+# - Prometheus: `127.0.0.1:9090`
+# - Alertmanager: `127.0.0.1:9093`
+# - Grafana: `127.0.0.1:3000`; the user and the password are both `admin`
+#
+# Updating:
+# - To update the trial, add `--no-deps NODE` to the command that started it, and run that for one node at a time, beginning with `a`.
 name: quorum
 
 x-config: &config ./config:/etc/quorum-exporter:ro

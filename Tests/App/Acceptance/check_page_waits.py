@@ -3,6 +3,13 @@
 The nodes and the Alertmanager keep their default times, so the stories mostly wait. All that are selected begin at once, each on a thread.
 """
 
+# What an edit during an outage does to the page:
+# - You add the new name first, and remove the old one later. If both entries have the same labels and the same hold, the new entry does not
+#   page. It takes over the alert when you remove the old entry.
+# - You rename the target, and give its old name to another target. The alert resolves, and the renamed target pages under its new name.
+# - The target is removed. The alert resolves. If you add the same name again within five minutes and the target is still down, the hold
+#   does not start again.
+
 import http.server
 import json
 import os

@@ -1,5 +1,9 @@
 """What receivers and the timeline get when Alertmanagers and machines return. It takes minutes, so only `make test-receivers` runs it."""
 
+# When the leader reloads an Alertmanager:
+# - Before version 0.30, a reload of Alertmanager can close an open incident in your pager. So the leader reloads such a version only while
+#   no alert about an outage is firing.
+
 import json
 import signal
 import time

@@ -1,5 +1,15 @@
 """The cluster posts to real Alertmanagers."""
 
+# What happens when a part fails:
+# - An Alertmanager is dead, hangs or refuses posts. After 15 s, `quorum_alertmanager_up` is 0, and `QuorumAlertmanagerFailing` fires later.
+#   The other Alertmanagers send the notifications.
+# - An Alertmanager accepts the heartbeat or a critical alert, but the alert is missing from its API in two later reads. That Alertmanager
+#   counts as dead. Look for `--alerts.per-alertname-limit`, or for a proxy that drops posts.
+# - The name server is dead. Each node keeps using the last IP address that it resolved for Alertmanager. A node forgets that address when
+#   it restarts.
+# - No Alertmanager accepts the leader's posts for 20 s. The leader hands leadership to a follower that can still post. This happens at most
+#   once in ten minutes.
+
 import contextlib
 import email.utils
 import http.server

@@ -1,5 +1,9 @@
 """One node posts to real Alertmanagers, each behind something that is in the way. Four targets die, and then recover."""
 
+# What a proxy must expect:
+# - A post can be up to about 512 KiB in size, and times out after 10 s. A node follows a redirect only if it leads to the same server,
+#   which includes a redirect from HTTP to HTTPS.
+
 import email.utils
 import http.server
 import json

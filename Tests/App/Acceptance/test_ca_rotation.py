@@ -1,5 +1,8 @@
 """The rotation of the members' CA by docs/security.md, on running nodes."""
 
+# Why removing a member does not lock its key out:
+# - The key's holder can become the leader whenever a node has not heard from its leader for an election timeout.
+
 import json
 import shutil
 import signal

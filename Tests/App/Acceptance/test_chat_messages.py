@@ -3,6 +3,12 @@
 `-s` prints the messages.
 """
 
+# How names and labels arrive:
+# - Names and labels appear as plain text. A space disables their mentions, tags and masked links, as in `@ channel`.
+#
+# Teams, by Alertmanager's version:
+# - Before 0.29, long lines do not wrap.
+
 import contextlib
 import http.server
 import itertools

@@ -1,5 +1,15 @@
 """A cluster with an Alertmanager posts its warnings by default."""
 
+# The states of an impaired prober:
+# - `isolated`: For 8 s, the prober has reached almost no targets, while another prober reaches more. Long intervals and timeouts delay
+#   this.
+# - `overloaded`: For 10 s, some probes have had no result, because the prober lacks CPU or file descriptors.
+# - `not_ready`: For 20 s, the node has been up without reporting results.
+#
+# Without Prometheus:
+# - With `--alert.alertmanager`, the leader itself posts the warnings and findings. Their figures, such as a median time, come from the
+#   leader's own probes. To leave these alerts to the bundled rules, set `--alert.warnings=false` on all nodes.
+
 import re
 
 import pytest

@@ -1,5 +1,29 @@
 """The morning after: real nodes live through an outage, and the command and the status page say what happened."""
 
+# Limits of the record:
+# - If twenty or more targets fail in the same way within a second, they are recorded as one event, and their error responses are not kept.
+# - When a node crashes, it loses the events of the last second. For a flapping target, it can lose up to five minutes of events. A power
+#   failure can lose the events of the last minute.
+# - A node that restarts records a lasting failure a second time, and misses a recovery during the restart.
+# - When the record is full, the node first deletes old probe results of the targets that have the most events.
+#
+# What each kind of event says:
+# - `probe_failed`, `probe_succeeded`: A prober's first failed probe of a target, and its first success afterwards. A further failure is
+#   recorded if it has a different reason or phase, or was redirected to a different host.
+# - `address_failed`, `address_succeeded`: One address of a target has failed or works again, while the target as a whole is up. These
+#   events also report requests that fail only with gzip.
+# - `down`, `up`: The start and the end of an outage, as in the uptime history. The outage's length does not include time without a working
+#   leader. Targets that change state within seconds of each other share one line. To see the exact time for one of them, use `--target`.
+# - `state`, `warning`, `maintenance`: The cluster's other decisions about targets and members.
+# - `wait`: Why a target that is down does not page: it waits for a parent, it is flapping, or an alert already fires under its former name.
+# - `list`: Targets that were added, changed, renamed or removed, and where the change came from.
+# - `member`, `leader`: Membership changes, and each new leader with the cause of its election.
+# - `finding`: A problem of the monitoring itself has begun, has lasted long enough to alert, or has ended.
+# - `alert`: An Alertmanager has accepted a firing or resolved alert from the cluster.
+# - `command`: A command that has changed something, and the user who ran it. This includes `recover`.
+# - `node`, `gap`: A node has started, stopped or lost its leader. A `gap` is a time in which nothing was monitored or recorded.
+# - `flapping`: After 20 changes in quick succession, further changes are only counted. This event has their number.
+
 import contextlib
 import gzip
 import json

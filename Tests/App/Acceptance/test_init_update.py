@@ -1,5 +1,8 @@
 """`quorum-exporter init --update`. Tests/App/Deployment/check_first_year.py installs what it writes."""
 
+# A changed cluster port:
+# - If you change the port in `cluster.listen-address`, the other nodes connect to the new port.
+
 import random
 import re
 import shutil

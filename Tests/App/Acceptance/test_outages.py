@@ -1,5 +1,15 @@
 """A dead gateway, an edit and a reboot, on real nodes with a real Alertmanager. The tests share one outage."""
 
+# When a repaired target still pages:
+# - A target that is repaired 12 s before its alert would fire can still page in these cases:
+#   - The target limits the rate of requests, or its probes take several seconds.
+#   - Shortly before the repair, the target responded once and then failed again.
+#   - The hold is under 30 s, or it runs out for more than 1,000 targets at the same time.
+#
+# The option `--alert.stopped-for`:
+# - While the member's page is delayed, you also get no warning about the Alertmanager on the same machine, provided that its URL has the
+#   same host as the member's address.
+
 import json
 import os
 import time

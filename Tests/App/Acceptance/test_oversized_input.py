@@ -1,5 +1,8 @@
 """Oversized input is refused before it is read or compiled whole. The limits on CPU time and memory make the kernel check that."""
 
+# A limit:
+# - keys and values in one target file, with YAML aliases expanded: 3,000,000, which is enough for 20,000 targets with 64 labels each
+
 import json
 import subprocess
 

@@ -1,5 +1,14 @@
 """The label `quorum_alert_for` on real nodes, with a real Prometheus and Alertmanager."""
 
+# The label `quorum_alert_for`:
+# - The other waits of a page still apply. So a flapping target waits five minutes, even with `0s`. Each maintenance starts the hold again,
+#   so keep the hold shorter than the time between two maintenance windows.
+# - An invalid value causes a warning, and the target gets the usual hold.
+#
+# Targets with different holds:
+# - If targets with different holds fail together, a receiver's first notification has only those with the shortest hold. The others follow
+#   as updates, each up to one `group_interval` after its hold. `QuorumMostServersDown` waits until the holds of most targets have passed.
+
 import json
 import re
 import time

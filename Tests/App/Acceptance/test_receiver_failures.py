@@ -3,6 +3,16 @@
 check_receiver_faults.py has the failures that must last for minutes before they count.
 """
 
+# Why the dead man's switch uses another integration:
+# - That lets Alertmanager count the switch's failures separately from those of your webhooks.
+#
+# The alerts about receivers, when each starts, and what a user notices:
+# - `QuorumReceiverFailing`: Any receiver is failing at any Alertmanager. You get one warning.
+# - `QuorumPagesAtRisk`: A receiver of pages is failing at every Alertmanager, even if another pager works. The heartbeat pauses, so your
+#   dead man's switch notifies you. The alert itself is not routed to any person.
+# - `QuorumPagesFailing`: No Alertmanager could deliver a page to any pager, and no page has been delivered since. The heartbeat pauses.
+#   Once the pager works again, this alert tells you that pages were lost. It ends then, or after ten minutes without an attempt.
+
 import json
 
 import pytest

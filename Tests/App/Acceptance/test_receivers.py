@@ -3,6 +3,10 @@
 `make test-receivers` also runs these with the newest Alertmanager.
 """
 
+# Mail:
+# - Alertmanager greets the mail server with the full host name of one of your machines. To choose another name, set the global
+#   `smtp_hello`.
+
 import base64
 import os
 import random

@@ -1,5 +1,11 @@
 """`recover` and `backup`, with real nodes."""
 
+# Rare cases of a recovery:
+# - A former member returns. The recovered cluster refuses that node, which logs `One of them was recovered or bootstrapped again`. A
+#   majority of the former members would form a second cluster. Stop those nodes, empty their storage paths, and let them join.
+# - `recover` was killed. Run it again.
+# - `recover` refuses to run. It refuses a damaged store or backup, and needs a file system with hard links.
+
 import base64
 import gzip
 import http.server

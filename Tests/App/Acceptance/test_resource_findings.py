@@ -1,5 +1,8 @@
 """The findings about a node's machine follow `--health.resource-metrics`."""
 
+# The finding `memory_low`:
+# - The metric `quorum_member_memory_available_bytes` can show another figure, because it ignores the cgroup's limit and ZFS's cache.
+
 import json
 
 import pytest

@@ -1,5 +1,9 @@
 """A set-up in a real git repository. Tests/App/Deployment/check_team.py deploys one."""
 
+# What git tracks:
+# - The generated `.gitignore` lists the files that git tracks, and says how to add more. One tracked file is `ca.fingerprints`. It stops
+#   `init` from creating new CAs in a checkout that lacks the CAs' keys.
+
 import json
 import re
 import shutil

@@ -1,5 +1,15 @@
 """Where the routes of `init` send an alert, by Alertmanager's own code, and what `init` says about setup.yml."""
 
+# Where the warning about a waiting target goes:
+# - The warning `QuorumServerWaiting` is sent in place of a page. So if the owner has no receivers of warnings, this warning goes to the
+#   owner's `notify`. If the target's `severity` is below `critical`, the warning goes to the same receivers as the target's outage would.
+#
+# Matchers:
+# - A matcher may name a renamed label without its prefix `exported_`.
+#
+# A change of owners:
+# - If your change moves a firing alert to a new owner, only the new owner gets the resolved notification.
+
 import subprocess
 
 import pytest

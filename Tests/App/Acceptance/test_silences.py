@@ -1,5 +1,15 @@
 """Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage."""
 
+# Special cases of silences:
+# - You silence a warning. Or you silence an alert that Prometheus sends about a member or the quorum. These alerts have no label `since`,
+#   so the silence also applies if they resolve and fire again.
+# - `QuorumMostServersDown` fires. That alert is silenced only while every target that is down is silenced. To silence all of them, use
+#   `alerts silence --all`.
+# - Prometheus sends alerts too. Prometheus's firing alerts are silenced too. If Prometheus's rules later take over a member's alert from
+#   the cluster, you are paged again. If several clusters share an Alertmanager, give each a label `cluster` in `--alert.label`.
+# - You created the silence directly in Alertmanager: `unsilence` ends that silence, unless it also covers other targets. quorum-exporter
+#   does not show a silence that matches only on Prometheus's external labels.
+
 import functools
 import http.server
 import json

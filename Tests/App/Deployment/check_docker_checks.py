@@ -1,5 +1,11 @@
 """What the check and the health checks of machine.yaml refuse, and the steps that `init --docker` prints."""
 
+# A machine's `.env`:
+# - `init --update` keeps your edits, and looks `ADDRESS` up again only if it is empty or the machine's host has changed in `setup.yml`.
+#
+# What the health check probes without `HEALTH_CHECK`:
+# - The check connects to the web port. If that port has neither a password nor TLS, it requests `/-/healthy`.
+
 import re
 
 import pytest

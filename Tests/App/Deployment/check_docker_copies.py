@@ -1,5 +1,8 @@
 """The usual ways to copy a machine's directory to that machine while it runs. Each test continues with the machine of the one before."""
 
+# After a copy:
+# - If a copy has made the files unreadable for the services, run `docker compose up --attach-dependencies check` on that machine.
+
 import time
 
 import pytest

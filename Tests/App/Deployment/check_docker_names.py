@@ -1,5 +1,13 @@
 """Containers as targets on a real Docker, whose machine resolves through systemd-resolved. bench_names.py counts the queries."""
 
+# Limits of the container `quorum-dns`:
+# - `/etc/resolv.conf` must exist, though it may be empty. If that file was missing, or you have pointed its link at another file, run
+#   `docker restart quorum-dns`.
+# - If you set Compose's key `extra_hosts`, Docker ignores the machine's `/etc/hosts`.
+#
+# After the machine's directory was replaced:
+# - After `rsync --delete`, also run the upgrade, or the services would miss the next change of the machine's name servers.
+
 import time
 
 import pytest

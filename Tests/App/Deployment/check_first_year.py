@@ -129,7 +129,7 @@ def test_the_first_year(start_site, cleanup):
         for path in ["/pager", "/second"]:
             told = [alert["status"] for one in list(site.webhook.notifications) if one["path"] == path
                     for alert in one["alerts"] if alert["labels"]["alertname"] == "QuorumServerDown"]
-            # The Alertmanagers have restarted during the outage: `repeated-resolve` in docs/rare-cases.md.
+            # The Alertmanagers have restarted during the outage: "Needless notifications" in docs/rare-cases.md.
             assert told[:1] == ["firing"] and set(told[1:]) == {"resolved"}, told
     eventually(is_resolved, seconds=240)
     assert {one["path"] for one in site.webhook.notifications} == {"/pager", "/second"}

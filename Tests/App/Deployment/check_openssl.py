@@ -1,5 +1,9 @@
 """The program with each OpenSSL that its Debian package accepts. For `make test-openssl`; it needs `micromamba`."""
 
+# Which OpenSSL a build has:
+# - A new OpenSSL does not change `--version`. `grep '= OpenSSL' /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES` shows which OpenSSL
+#   package the archive was built with. The container image has the same file.
+
 import json
 import socket
 import ssl

@@ -3,6 +3,11 @@
 Neither the chart nor the Operator runs. Their part follows the templates of chart 88.5 and the generators of Operator 0.93.
 """
 
+# Routing with an AlertmanagerConfig:
+# - An `AlertmanagerConfig` matches only alerts whose label `namespace` is its own namespace, and quorum-exporter's alerts have no such
+#   label. To use one anyway, set `alertmanager.alertmanagerSpec.alertmanagerConfigMatcherStrategy.type` to `None`. Every
+#   `AlertmanagerConfig` then gets the alerts of all namespaces.
+
 import json
 import re
 import shutil

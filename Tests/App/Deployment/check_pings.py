@@ -1,5 +1,8 @@
 """The permission to ping, in namespaces as an unprivileged container has them. They need root, and a chroot cannot make them."""
 
+# In Docker:
+# - `--cap-add NET_RAW` does not help, because the node is not root.
+
 import re
 import subprocess
 from collections.abc import Callable

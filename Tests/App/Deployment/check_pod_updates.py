@@ -1,5 +1,9 @@
 """`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the test decides which pods are ready."""
 
+# The image's tag:
+# - A worker pulls each tag only once. To follow the tag `latest` instead, remove the patch with `imagePullPolicy` from
+#   `kustomization.yaml`. No pod then starts while the registry is away.
+
 import json
 
 import pytest

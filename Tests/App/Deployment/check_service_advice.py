@@ -1,5 +1,8 @@
 """Follows the advice that needs systemd, the package or the installer. For `make test-package`."""
 
+# A store on another disk:
+# - If the disk can take more than 90 s to appear, add `x-systemd.device-timeout=10min` to the disk's own line in `/etc/fstab`.
+
 import json
 import re
 from collections.abc import Callable

@@ -1,5 +1,12 @@
 """`members` commands and the installer's guard, alone and beside nodes of the release in FORMER_BINARY. For `make test-upgrade`."""
 
+# What `members replace` does, by the state of the new node:
+# - still waits to join: The command removes the old member, even a healthy one. The cluster has one voter fewer until the new node gets its
+#   vote. So add the new machine first if the old one still works.
+# - is already a member, and keeps up with the leader: The command only removes the old member. It refuses to remove a healthy voter if
+#   fewer than three voters would remain. To remove that voter anyway, use `members remove`.
+# - is already a member, but lags behind the leader: The command refuses to change anything.
+
 import json
 import os
 import re

@@ -1,5 +1,8 @@
 """A node that cannot open one of its ports contacts nobody, so the other members do not see it as up."""
 
+# The exit status when the listen address is not assigned yet:
+# - In a unit of your own without `Type=notify`, the node exits with status 2 instead of 75.
+
 import select
 import socket
 

@@ -1,5 +1,15 @@
 """The address of a member that has no `--cluster.advertise-address`, among members with certificates."""
 
+# Which address counts:
+# - A node's own address is its `--cluster.advertise-address`, or else its entry in `--cluster.initial-members`. If neither is set, the node
+#   guesses: it takes its listen address, or its host name if it listens on all interfaces.
+# - The cluster stores the address that you give to `members add` or `members replace`, and otherwise the node's own. `members list` shows
+#   the stored addresses. When you set another address for a node, the cluster stores it if the members have TLS, and no other member has
+#   that address. A guessed host name never replaces the stored address of a node that has peers, because some members may not resolve that
+#   name.
+# - Without `--web.external-url`, a node's URLs use the host of its stored address. They use the machine's host name instead if that address
+#   is loopback or stale, if the web port has TLS, or if the node is the only member.
+
 import json
 import subprocess
 from collections.abc import Callable

@@ -1,5 +1,15 @@
 """Real nodes at sites with one-way, distant and lossy links."""
 
+# What slow links change:
+# - The default timeouts suit distant and lossy links (`make bench-sites`), because the election timeout grows with the round trip, to at
+#   most three times `--raft.election-timeout`.
+# - With round trips of 300 ms, the cluster's state is not updated for about 4 s after the leader loses power. With
+#   `--health.down-after 5s`, the other nodes keep using their last copy of that state during the gap.
+# - If your links can stall for longer than that gap, raise `--raft.election-timeout` too.
+# - If the round trip to a target takes more than 600 ms, give the target a `__watch_timeout__` of 3 s.
+# - While a new target list is being replicated over a link with little bandwidth, verdicts are delayed, and the leader can change. If
+#   `watch apply` fails because of the election, repeat it on the new leader.
+
 import http.server
 import itertools
 import json

@@ -1,5 +1,8 @@
 """Real nodes whose writes take longer than an election timeout."""
 
+# What a slow disk changes:
+# - A leader with a slow disk hands over leadership only if a majority of the voters have clearly faster disks.
+
 import json
 import socket
 from contextlib import ExitStack

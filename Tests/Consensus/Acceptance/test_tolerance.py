@@ -1,5 +1,25 @@
 """The failure tolerance and the lag of real nodes, while a follower's disk hangs or its process is frozen."""
 
+# The reasons of `members can-stop --json`:
+# - With `--json`, the command prints `member`, `can_stop`, a `message` and one of these values of `reason`:
+# - `quorum_holds`: The member can stop.
+# - `needed`: The quorum needs the member, or the node that you asked has no recent view and cannot tell.
+# - `too_few_voters`: The cluster has fewer than three voters, so its quorum needs all of them.
+# - `no_quorum`: The quorum is already lost, or the node that you asked knows of no leader.
+# - `no_response`: The node that you asked does not respond.
+# - `no_such_member`: No member has that name.
+# - If the stop would leave targets without a verdict, the output also has a `warning`.
+#
+# What lowers the tolerance, when it does by default, and what to do:
+# - A voter does not respond to the leader: after 1 s. Start the voter, or remove it.
+# - A voter does not store the leader's log entries: after 10 s, or later if the leader's disk is slow too. Check the voter's disk and
+#   connection.
+# - Two voters cannot reach each other: after 8 s. Repair the link, or remove either voter.
+# - For example, suppose that `b` and `c` reach the leader `a`, but not each other. The tolerance is then 0, because they could not elect a
+#   new leader if `a` failed.
+# - Repair a broken link even if some tolerance is left. With four or more voters and a broken link, a failure can leave only one voter that
+#   can still reach a majority. If that voter lacks the latest log entry, no leader can be elected until the link or a lost voter returns.
+
 import json
 import signal
 import socket

@@ -1,5 +1,13 @@
 """Wrong clocks on real nodes. `WallTimeTests` has the variants, in virtual time."""
 
+# The cluster's time while the clocks disagree:
+# - Clocks agree if they are within a minute. While no majority agrees, the time simply runs on. If all nodes restart then, the cluster
+#   takes the earliest clock that is possible. Until a majority agrees, no planned maintenance begins, and a running one can end late. A
+#   single node trusts its own clock.
+#
+# The dates of events:
+# - A node that finds no leader within 30 s of its start dates its events by its own clock until it does.
+
 import json
 import subprocess
 import time

@@ -1,5 +1,13 @@
 """Edits of the target list lose neither history nor maintenance."""
 
+# What happens to history and maintenance when the target set changes:
+# - A target keeps its name, and gets other labels, another address or another module. The target keeps its history and its maintenance.
+# - A target is removed, and returns under the same name within 30 days. The history and the maintenance continue. The time in between
+#   counts as no data.
+# - A target is renamed, or moves from a target file to an import from Prometheus, or back. The new name inherits the history and the
+#   maintenance, if its address, module, hostname and probers are the same. If you list both names at the same time, their check labels must
+#   be the same too.
+
 import json
 
 from programs import eventually

@@ -1,5 +1,19 @@
 """A key that only its shape gives away reaches its server, and nobody else. A harmless link stays whole."""
 
+# What is masked in each place, with an example:
+# - any URL: user and password, and parameters such as `token`, `password`, `api_key` and `authKey`; `?token=xxxxx`
+# - a target's address: also the parameters `key` and `auth`, and each part of the path or fragment and each value that has a secret's
+#   shape; `https://rpc.example/v3/xxxxx`
+# - a label: also a parameter such as `key` or `code`, if its value has a secret's shape; the path stays; `?key=OPS` stays
+# - a label that repeats the target's address, and `quorum_depends_on`: the same as in an address; `instance`
+# - the URL of a Prometheus or an Alertmanager: the same as in an address; `https://am.example/xxxxx#3f2a`
+# - a reason or a notice: also each word that has a secret's shape, if one of them is a target's key; `moving https://rpc.example/v3/xxxxx`
+# - a check: also each word that has a secret's shape; `watch show` on the admin socket shows the whole check; `quorum_body: xxxxx`
+#
+# What else has a secret's shape:
+# - A run with both cases and a digit may include `-` and `_`, unless it mostly joins words and dates, as `Getting-Started-With-OAuth2`
+#   does. A parameter's value may also be standard base64.
+
 import json
 import subprocess
 import urllib.parse

@@ -1,5 +1,12 @@
 """Edits of a target list that keep its checksum."""
 
+# What `watch apply` prints:
+# - The summary of the changes counts a renamed target as `renamed`, but the lists of names show its old name as removed and its new name as
+#   added.
+#
+# Names in commands:
+# - If a node and a target have the same name, the command applies to the node.
+
 import json
 
 from programs import eventually

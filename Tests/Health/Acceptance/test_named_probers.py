@@ -1,5 +1,8 @@
 """Targets with the label quorum_probers: at three sites with private networks, and spread by Prometheus."""
 
+# The series of a node that does not probe a target:
+# - While such a node is the leader, the metric with the target's certificate expiry is missing too.
+
 import json
 import re
 import subprocess

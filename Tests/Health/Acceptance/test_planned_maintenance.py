@@ -1,5 +1,22 @@
 """Planned maintenance and recurring windows, with real nodes, Alertmanager and Chromium."""
 
+# In the status:
+# - At most two occurrences of a window are listed.
+#
+# Summer time:
+# - If a local time occurs twice because summer time ends, `--at` uses the first occurrence.
+#
+# When the leader lacks the maintenance file:
+# - If the leader has no file, the cluster uses that of another member. If that member goes down, each window opens only two more times
+#   until the member returns. If no member has a file, the cluster has no windows any more.
+#
+# Limits of the maintenance file:
+# - The file holds at most 100 windows, with up to 8 labels each, and at most 300 time intervals in total.
+#
+# Plans and edits:
+# - A plan follows a target that you rename in one edit. Once the maintenance has begun, the target stays in maintenance even if you change
+#   its address or remove the label.
+
 import json
 import os
 import re

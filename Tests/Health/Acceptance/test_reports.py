@@ -1,5 +1,19 @@
 """Uptime reports of a real node: the table, CSV, the API and the page."""
 
+# Details of a report:
+# - The report lists the ten longest outages with their whole length, even if a part lies outside the period.
+# - A name that a spreadsheet would read as a formula gets a leading apostrophe.
+#
+# The columns of the CSV:
+# - `kind`: `target`, `group` or `node`. With `--label` or `--search`, the nodes are left out.
+# - `name`: The label `member`, or the value of the group's label.
+# - `title`: What the status page calls the target.
+# - `targets`: How many targets the row adds up.
+# - `period`: The days, such as `2026-11-01/2026-11-30`, or the value of `--for`.
+# - `uptime_percent`: The uptime, with three decimals. It is 100 only if there was no downtime at all. It is empty if the target was neither
+#   up nor down in the period.
+# - `outages`, `up_seconds`, `down_seconds`, `maintenance_seconds`, `no_data_seconds`, `not_covered_seconds`: See what counts.
+
 import csv
 import json
 import re

@@ -1,5 +1,11 @@
 """The active list can be had back, and a stale copy of it deletes nothing."""
 
+# Which files count as an edit:
+# - An edit made while a node was stopped only adds targets, if the active list has changed in that time, because that change may be a
+#   rollback. The node holds the rest until its files are edited again.
+# - A template is the file that `init` writes, while it has only comments, or the example list for Kubernetes, while it has only its own
+#   target. To remove your last target, write `[]` in its place.
+
 import json
 import re
 import shutil

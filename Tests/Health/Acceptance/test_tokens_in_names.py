@@ -1,5 +1,8 @@
 """A token in a target's URL reaches its server, and nobody else."""
 
+# Selecting a target by the full URL of a masked label:
+# - An imported label with a password or a parameter such as `token` cannot be selected so. Select it by its masked value.
+
 import json
 import urllib.parse
 from datetime import UTC, datetime, timedelta

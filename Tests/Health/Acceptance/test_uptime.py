@@ -1,5 +1,17 @@
 """Uptime, latency and each prober's view, on real nodes."""
 
+# How some short times count:
+# - A maintenance has ended while the target was down, and the next probes have no result yet: up if those probes succeed, and down if they
+#   fail
+# - The leader changes, which takes a few seconds: the state before the change
+# - Prometheus has stopped listing an imported target, and the target fails before the cluster has removed it: the state before the failure
+#
+# How exact the history is:
+# - An outage's length leaves out maintenance, time without data, and the extra probes that a flapping target needs to count as up.
+# - The cluster keeps the exact times of a target's latest 240 state changes. For older changes, it keeps only totals: one for each hour of
+#   the last 24 hours, and one for each day before that. If a report's period begins within such an hour or day, the report includes a
+#   proportional share of that total.
+
 import json
 import re
 import signal

@@ -1,5 +1,14 @@
 """The panels "Alerts" and "Firing alerts" while the cluster posts its own alerts."""
 
+# Which alerts the panels show:
+# - In "Alerts" and "Firing alerts", an outage appears only once its alert fires. Until then, the column "Page waits" in the tables
+#   "Members" and "Down now" says why the alert does not fire yet.
+# - For alerts that the cluster posts itself, the panels read the leader's metric `quorum_alert_due`. So the panels differ from
+#   Alertmanager's list in these ways:
+#   - Warnings and alerts about missing data appear up to two minutes before they reach Alertmanager.
+#   - All findings, which are problems of the monitoring itself, appear under the one name `QuorumFinding`.
+#   - Without a leader, the panels show none of the cluster's own alerts. The panel "Failure tolerance" then says `quorum lost`.
+
 import json
 import time
 from collections.abc import Callable

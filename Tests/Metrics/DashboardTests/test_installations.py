@@ -1,5 +1,11 @@
 """Both dashboards with what people have: long names, slow scrapes, replicas, several clusters, long ranges and old bookmarks."""
 
+# Limits of the dashboards, and their remedies:
+# - After you rename or retire a cluster, or remove its label `cluster`, the old name shows "no view" for up to seven days. Select the other
+#   clusters.
+# - Before Grafana 10.3, the graphs of rates can be empty if Prometheus scrapes less often than Grafana assumes. Set the data source's
+#   scrape interval.
+
 import re
 import time
 from dataclasses import replace

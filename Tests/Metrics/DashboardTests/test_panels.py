@@ -1,5 +1,8 @@
 """The value and the colour of the panels over the default range. Each history is a cluster in one real Prometheus."""
 
+# Editing a panel:
+# - Some stat panels have a separate query for each text that they can show, so change a condition in all of their queries.
+
 import functools
 import re
 import time

@@ -1,5 +1,16 @@
 """The values and colours of the targets' dashboard, with and without its filters."""
 
+# What the filters select:
+# - Target label, Value: the targets with this label and value. The label `job` also finds `exported_job`.
+# - Name matches: the targets whose name contains a match of this regular expression
+# - In graphs: the targets that the graphs and the panel "Slowest now" show.
+# - Select a single cluster before you follow a link to a target's page.
+#
+# Limits, and their remedies:
+# - "Warnings" does not show that a prober for a private network is missing. Read "Firing alerts".
+# - While a target's state is unknown, its labels are not exported. So a filter by label counts that target under every value. Filter by
+#   name.
+
 import time
 
 import pytest

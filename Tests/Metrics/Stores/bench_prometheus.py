@@ -5,6 +5,13 @@ The rules' figures are those of the whole Prometheus. With healthy targets, most
 A pass is one interval of the group with QuorumServerDown, and includes its share of the slower groups.
 """
 
+# What the rules cost:
+# - The rules read no samples for a healthy target. A mass outage costs most, because Prometheus writes the labels and annotations of every
+#   alert at each evaluation. Outages are evaluated every 15 s, and each alert takes about 1 ms of CPU in Prometheus 2.42.
+#   `make bench-prometheus` measures that on your machine.
+# - Plan for at most 5,000 alerts at once, which leaves room for a CPU half as fast as the measured one. With more alerts, notifications can
+#   come late, so let the cluster post them.
+
 import argparse
 import functools
 import json

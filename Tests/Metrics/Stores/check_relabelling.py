@@ -1,5 +1,14 @@
 """Real nodes fail behind scrape jobs with `metric_relabel_configs`, which Prometheus does not apply to `up`."""
 
+# Why relabelled metrics can delay a page:
+# - With federation, or with an agent on each node's machine, a dead node's last samples stay visible for five minutes. The same happens if
+#   the node died while Prometheus was down. If `metric_relabel_configs` change the labels of the nodes' own series, the rules mistake those
+#   samples for new ones. `QuorumNoLeader` can then be five minutes late, and `QuorumNoView` can fire too. So change such labels in
+#   `relabel_configs`.
+#
+# Dropping metrics:
+# - Dropping `process_*` only empties the panels "CPU", "Memory" and "Open files".
+
 import functools
 import json
 import re

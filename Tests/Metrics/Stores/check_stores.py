@@ -1,5 +1,17 @@
 """Real nodes fail behind each store. Every outage fires and resolves once, nothing else pages, and the dashboards show the present."""
 
+# What differs from a plain Prometheus:
+# - If machines die with their agents, the rules report a lost quorum within three minutes, unless the job relabels metrics.
+# - With `-rule.resendDelay=1m`, vmalert's alerts keep firing through a restart of VictoriaMetrics. An alert that resolved in the last
+#   seconds before VictoriaMetrics stopped can fire again for a short time.
+#
+# With federation:
+# - The dashboards can show old values, and the rules can alert on a warning that lasted less than a minute.
+#
+# In Grafana's own alerting:
+# - The bundled rules need `ALERTS`, which Grafana does not write, and have intervals that it refuses. By default, imported rules fire a
+#   minute later. No test has run the rules in Grafana.
+
 import functools
 import re
 import time
@@ -94,7 +106,7 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     night.targets["db2"].start()
     night.expect(resolved=(f"QuorumNodeDown {follower}", rack[1]))
 
-    # vmalert notifies before it records that an alert has ended: docs/prometheus.md, "Other stores".
+    # vmalert notifies before it records that an alert has ended.
     eventually(functools.partial(night.check_recorded, "victoria", {"db1"}))
     for store in night.stores.values():
         store.process.terminate()

@@ -1,5 +1,9 @@
 """The scrape job and a target have the same labels, and Alertmanager routes by one of them. docs/prometheus.md has the remedy."""
 
+# What `honor_labels` changes:
+# - `honor_labels` causes problems for targets that have their own label `job` or `instance`. You are still paged about such a target, but
+#   the dashboards do not show its cause, its labels or some of its alerts. The rules can also repeat its warnings after a lost quorum.
+
 import json
 import re
 from contextlib import ExitStack

@@ -5,6 +5,14 @@ In some cases the router is Unbound, which asks the servers of the zones itself.
 It needs root. BrokenZoneTests has the rules in virtual time.
 """
 
+# What names without a TTL cost:
+# - Pi-hole gives LAN names a TTL of 0, so each probe looks the name up again. At the default interval, a name with only IPv4 addresses then
+#   costs each node 13 queries a minute. Each search domain that is tried in vain adds two queries.
+# - By default, Pi-hole refuses a client beyond 1,000 queries a minute. Fifty such names in the second search domain cost a node up to 1,000
+#   queries in the first minute of an outage, and then up to 850 a minute (`make bench-names`).
+# - If you have that many names, raise the limit or give the names a TTL. Also raise the limit if a later search domain has a wildcard,
+#   because a vanished name then costs more queries.
+
 import json
 import os
 import socket
@@ -71,7 +79,7 @@ class Case:
     router_flags: tuple[str, ...] = ()
     # If this is set, the router is Unbound with these settings.
     unbound: tuple[str, ...] | None = None
-    # The most queries of a node in the first minute, and in each later one. docs/addresses.md promises these for fifty names.
+    # The most queries of a node in the first minute, and in each later one. The head of this file has these for fifty names.
     limits: tuple[int, int] = (1000, 850)
 
 

@@ -1,5 +1,11 @@
 """Seeded JSON conditions and bodies, here and in the blackbox_exporter on the PATH. For `make test-conditions`."""
 
+# Limits of a condition:
+# - A condition may be up to 1,024 bytes long in a label, and up to 4,096 bytes in a module. It may be nested 32 levels deep, and a JSON
+#   body 10,000 levels. A probe has no result if its condition compares values that are nested more than 32 levels deep, or counts or
+#   compares an object with more than 100,000 keys. It also has no result if the evaluation takes too many steps, as nested macros over a
+#   large body can.
+
 import json
 import os
 import random

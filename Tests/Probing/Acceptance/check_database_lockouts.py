@@ -1,5 +1,12 @@
 """No probe gets an address blocked by MySQL or MariaDB, or fills the server. Run it with -s to see what the servers have counted."""
 
+# A TCP proxy:
+# - A TCP proxy such as nginx can get its own address blocked by a MySQL that has been frozen for about an hour, or sooner with more than
+#   three probers, or if the proxy closes idle connections within minutes. Raise `max_connect_errors` on a server behind such a proxy.
+#
+# When MaxScale has locked out a prober:
+# - The prober logs in only every one to nine minutes, and notices a hang that much later.
+
 import fcntl
 import json
 import signal

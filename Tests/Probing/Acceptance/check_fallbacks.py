@@ -1,5 +1,20 @@
 """Names from dnsmasq have several addresses at nginx, and one of them fails. It needs root, and runs in real time."""
 
+# When the warning `fallback` begins:
+# - About once a minute, a probe first tries another address than the one that worked last. A failure there never marks the target down, and
+#   does not count towards the warnings `slow` and `unreliable`.
+# - The address gives a wrong response, or has a bad certificate. The target warns.
+# - The address refuses, closes the connection, is unreachable or times out. The target warns if the address has worked within the last day.
+#   An address that has never worked causes no warning, such as an idle standby, or an IPv6 address at a prober without IPv6.
+# - With two addresses and an interval of up to 15 s, the warning begins within five minutes, and each further address adds up to a minute.
+#
+# When it ends:
+# - The warning ends a minute or two after the address works again. If the address leaves DNS, the warning ends 15 minutes later. For an
+#   address that refuses or times out, it also ends after a day without a repair. You can turn the warning off.
+#
+# The finding `ipv6_lost`:
+# - Restarting the node also ends the finding, because the node forgets that IPv6 has worked.
+
 import json
 import os
 import re

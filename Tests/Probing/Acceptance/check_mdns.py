@@ -1,5 +1,12 @@
 """Machines with `.local` names, as Raspberry Pis have: Debian's Avahi or systemd-resolved on a bridge in namespaces. It needs root."""
 
+# What a user sees:
+# - A `.local` host is off. The target is down. mDNS is slow to say so, so a single `probe` needs `--timeout=30s`, and `probe --target` can
+#   report a failing resolver instead of a missing host. If systemd-resolved does mDNS while its name server times out, the target can be
+#   `unknown`.
+# - Avahi is not running on a majority of the nodes. The targets that it resolves are down.
+# - A dead resolver takes no target down, except a `.local` name that only DNS knows, on a node that starts meanwhile.
+
 import json
 import os
 import re

@@ -1,5 +1,9 @@
 """Probes stop resetting a server that has begun to greet, although none of them has failed. It needs root, and five minutes."""
 
+# A standby behind a proxy:
+# - If a proxy switches from a frozen MySQL to a standby and keeps its old connections, the target is up again up to 80 s late. After half
+#   an hour, that delay is five minutes. The last probe before a page opens a new connection, so the delay causes no page.
+
 import json
 
 from programs import Cluster, eventually, serve

@@ -1,5 +1,15 @@
 """Certificates warn by their lifetime, and the warning says whose certificate it is about."""
 
+# Which expiry an alert uses:
+# - If there are several valid chains, the alert uses the one that expires last.
+#
+# When the warning ends after a renewal:
+# - During a renewal, the servers behind one address may show the old and the new certificate in turn. The warning then ends between ten
+#   minutes and a day after the old certificate was last seen, depending on the probe interval.
+#
+# When the warning begins, for a certificate that is valid for less than 56 days:
+# - For a CA, the warning begins when an eighth is left.
+
 import http.server
 import json
 import ssl

@@ -1,5 +1,11 @@
 """Labels that say what a healthy response is, and built-in modules beside a module file."""
 
+# Compressed bodies:
+# - A module from your module file asks for compression only if you set the header `Accept-Encoding` in that module. The module's body
+#   checks see the body as it was received, unless the module has the option `compression`. Check labels always see the decompressed body if
+#   the server uses gzip or deflate. The probe cannot decompress Brotli or Zstandard. If a server sends one of those, and the target's only
+#   body check is `quorum_body_not`, the target is `unknown`.
+
 import json
 import re
 import subprocess

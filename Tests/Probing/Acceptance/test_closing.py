@@ -1,5 +1,27 @@
 """Who closes the connection of an HTTPS probe first, if the server does not close right after its response."""
 
+# Local ports:
+# - A TCP probe keeps its local port in use for a minute (TIME_WAIT), and Linux has 28,232 ports for each address and port that it connects
+#   to (`net.ipv4.ip_local_port_range`). A probe that finds no free port has no result.
+# - So from about 400 TCP targets on the same address and port, the node ends their probes with TCP resets, which free the port at once.
+# - Probes cannot use resets on a server that sends a greeting. If more than 1,000 targets share such a server, lengthen their interval.
+# - A node counts only its own connections. If more than five nodes share a source address, or a NAT gateway has fewer ports, set
+#   `--watch.reset-connections=true`.
+#
+# TCP resets, and when they are on:
+# - A probe closes its connection with FIN. With resets on, most successful probes then also send a TCP reset, so that a healthy target
+#   holds about 2 entries of the connection table instead of 24, which is what blackbox_exporter holds without TLS
+#   (`make bench-connections`). Resets do not help during an outage, so they are no substitute for a larger table.
+# - without `--watch.reset-connections`: while the probes could take half of the node's connection table, if the node can read its limit,
+#   and for any server for which the node could run out of local ports
+# - `true`: always. Use this for a router's table that you cannot enlarge, because a node knows only its own machine's limit.
+# - `false`: never
+# - Whatever the option says, the kernel sends a reset if a probe leaves a server's greeting unread, as `tcp_connect` does with sshd. Probes
+#   of MySQL also use resets, which keep the server from blocking the prober.
+# - The option's resets add no lines to the logs of nginx, sshd or PostgreSQL, but they can harm other servers. HAProxy in TCP mode counts
+#   them as aborts by the client. BIND, memcached, PgBouncer and Postfix can log errors when they are busy. A small server that handles no
+#   errors can even exit.
+
 import json
 import socket
 import socketserver

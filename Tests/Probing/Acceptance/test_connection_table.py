@@ -1,5 +1,13 @@
 """Which probes end with a reset, so that a firewall forgets their connections soon. It needs root."""
 
+# The finding `connection_table_small`:
+# - Setting `--watch.reset-connections` to `true` or `false` also ends the finding, but the table can then fill without a warning. With
+#   `false`, the local ports can run out too.
+#
+# What a target takes of the table:
+# - At the default interval, a healthy target holds up to 24 entries, plus 24 for each redirect that is followed. A target that times out
+#   holds up to 48.
+
 import json
 import re
 import socket

@@ -1,5 +1,8 @@
 """The database modules against servers whose TLS is broken. `make test-databases` has the real servers."""
 
+# PgBouncer with `auth_user`, and the probes' user in `auth_file`:
+# - PgBouncer no longer looks the user up in the database `postgres`, which `auth_user` may be forbidden to reach.
+
 import json
 import socketserver
 import subprocess

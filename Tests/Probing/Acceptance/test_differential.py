@@ -1,5 +1,41 @@
 """The `probe` command and `/probe` against Debian's blackbox_exporter, with the same modules and the same servers."""
 
+# Rare differences from blackbox_exporter, which are deliberate:
+# - The timeout of a scheduled probe starts only after the first DNS lookup. If the probing node itself delays the probe, the timeout is
+#   extended by that delay.
+# - Named ports, as in `db1:https`, come from a short built-in list, not `/etc/services`.
+# - The parameter `target` of `/probe` or of an imported job is normally percent-decoded once. It is decoded a second time only if the first
+#   result contains neither `:` nor `/`.
+# - OpenSSL may accept a certificate chain that Go refuses. Unlike Go, OpenSSL also enforces name constraints of the types `directoryName`
+#   and `otherName`.
+# - Up to TLS 1.2, an ECDSA certificate whose key usage lacks `digitalSignature` fails even with `insecure_skip_verify`.
+# - A certificate for `serverAuth` fails verification if its key usage has none of `digitalSignature`, `keyEncipherment` and `keyAgreement`.
+#
+# In the prober `http`:
+# - The probe does not send credentials, tokens or `body` after a redirect to another host, subdomain or port, or from https to http. The
+#   usual redirect from http to https does not count as a change of port. Whenever the probe withholds credentials in this way, it sends
+#   only these headers of the module: `Accept*`, `Cache-Control`, `Connection`, `Content-Type`, `Origin`, `Pragma`, `Range`, `Upgrade` and
+#   `User-Agent`. It also leaves the path out of `Referer`.
+# - If a redirect turns a request into a `GET` without a body, the probe drops `Content-Type` and the other headers that describe the body.
+# - Credentials in a `Location` header are ignored. Spaces and bytes outside ASCII in a query are percent-encoded.
+# - The probe accepts some malformed URLs and responses that Go refuses.
+# - If the probe does not follow a redirect, it matches the module's regular expressions against the body of the redirect itself. The option
+#   `compression` applies to that body too.
+# - `no_proxy` matches the target's name and its address. The certificate of an `https` proxy is verified against the proxy's host name.
+# - If the `Host` header has a port, the TLS server name leaves that port out. `User-Agent` defaults to `quorum-exporter/VERSION`.
+#
+# In the probers `tcp`, `websocket`, `dns` and `grpc`:
+# - `expect_bytes` also matches bytes that arrive in several packets, or in the same packet as an earlier line. The `labels` of all steps
+#   are combined in one series `probe_expect_info`.
+# - `websocket` obeys the timeout, and uses `oauth2`, proxies and `hostname`.
+# - An invalid `query_name`, `valid_rcodes` or `transport_protocol` makes the probe end without a result. So does `dns_over_tls` without
+#   TCP.
+# - A response counts as malformed if it has fewer records than its header announces.
+# - CERT, APL, HIP, IPSECKEY, AMTRELAY, NID, L64, NXT, NULL, TKEY and TSIG records are rendered only in the generic format of RFC 3597. So a
+#   module is unsupported if it queries one of these types and validates the answers. An OPT record is rendered without its options.
+# - The timeout of a gRPC probe covers the whole call, and the probe ignores proxy environment variables. Without `ip_protocol_fallback`,
+#   the probe tries only the address of the preferred IP version. A gRPC module without a `grpc` section falls back to IPv4.
+
 import re
 import subprocess
 from concurrent.futures import ThreadPoolExecutor

@@ -1,5 +1,17 @@
 """The dns prober and blackbox_exporter see the same text for each type of record, and agree on odd responses."""
 
+# The options of the prober `dns`, and when each rule fails:
+# - `query_name`, `query_type` (`ANY`), `query_class` (`IN`), `recursion_desired` (`true`): the DNS query; `query_name` is required
+# - `transport_protocol` (`udp`), `dns_over_tls`: `dns_over_tls` needs `transport_protocol: tcp`
+# - `valid_rcodes` (`[NOERROR]`): accepted codes
+# - `validate_answer_rrs`, `validate_authority_rrs`, `validate_additional_rrs`: rules for that section's records
+# - Each rule is a list of regular expressions. They are matched against each record as a line of a zone file: name, TTL, class, type and
+#   data, separated by tabs.
+# - `fail_if_matches_regexp`: a record matches
+# - `fail_if_not_matches_regexp`: a record does not match, or there is none
+# - `fail_if_none_matches_regexp`: no record matches
+# - `fail_if_all_match_regexp`: a record does not match. The name suggests otherwise, but blackbox_exporter behaves the same way.
+
 import json
 import re
 import struct

@@ -1,5 +1,12 @@
 """A failure that may concern only the probers is no result, unless the target has been up."""
 
+# A stalled login:
+# - A PostgreSQL that stalls in the login is down if it has been up before, and otherwise `unknown`.
+#
+# The command `probe`:
+# - The command has no history. So it says "down" for an IPv6-only site without a route, or for a healthy PgBouncer that does not complete
+#   its login. The cluster calls such a target `unknown`, unless it has been up before.
+
 import json
 import socket
 import socketserver

@@ -1,5 +1,17 @@
 """The HTTP probes against servers that are slow, sloppy or endless."""
 
+# The built-in HTTP probe:
+# - The built-in HTTP probe offers HTTP/2 only if a TLS server refuses HTTP/1.1. The probe reads at most 4 MiB of the decompressed body,
+#   unless a check label needs the body. If a stream or a long download is still arriving at the timeout, the target counts as up, provided
+#   that at least 256 KiB have arrived.
+#
+# Limits of a probe, and what happens beyond them:
+# - all bodies that a node checks at once: 64 MiB in total for the bodies of up to 2 MiB, and another 32 MiB for the larger bodies; one
+#   probe has no result, and afterwards the probes whose bodies do not fit together run one after another
+# - cookies: 64 cookies, with 32 KiB together; further cookies are not kept
+# - a value in `probe_expect_info`: 1 KiB; the value is cut
+# - the time that a probe waits on an overloaded node: half the timeout; the probe has no result, and later `QuorumProberOverloaded` fires
+
 import gzip
 import queue
 import re

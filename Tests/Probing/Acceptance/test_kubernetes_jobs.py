@@ -1,5 +1,13 @@
 """Jobs in the shapes that the Prometheus Operator generates, imported from a real Prometheus and a real vmagent."""
 
+# Where an imported target's labels differ from those of `probe_success`:
+# - The nodes ignore `keep` and `drop` rules in `metric_relabel_configs`. They warn about `hashmod`, and about rules that only vmagent
+#   supports.
+# - With a ServiceMonitor, service discovery finds blackbox_exporter and not the targets. In such a job, the labels `pod`, `container`,
+#   `node` and `instance` describe the exporter, so they are left out unless a relabelling rule sets them.
+# - While a node cannot read `/api/v1/status/config`, it warns and keeps the last labels. With a server that lacks that route, such as
+#   Thanos, `metric_relabel_configs` are not applied.
+
 import json
 import re
 import shutil

@@ -1,5 +1,21 @@
 """The module file as users meet it: `probe`, `check-config`, and real nodes."""
 
+# What the digest of the modules ignores:
+# - The nodes compare a digest of their modules. The digest ignores the following values, because they may be secret or differ from machine
+#   to machine:
+#   - credentials and client certificates
+#   - `token_url`, `endpoint_params`, `proxy_url` and `source_ip_address`
+#   - the names and contents of the files that a module names
+#   - `body`, `send` and `metadata`
+#   - all headers except `Host`, `Origin`, `User-Agent`, `Content-Type`, `Accept`, `Accept-Encoding` and `Accept-Language`
+#
+# Modules with the name of a built-in one:
+# - `watch apply` chooses between your module and the built-in one at the moment when you run it. So apply the list again if you add or
+#   remove a module that has the same name as a built-in one.
+#
+# A module that is missing:
+# - A target is `unknown`, and not refused, if its module is removed later, or if the cluster had no list of targets before.
+
 import base64
 import json
 import re

@@ -1,5 +1,18 @@
 """Probes complete few connections to mocks of servers that would lock the prober out. `make test-databases` has the real servers."""
 
+# The finding `mysql_account_missing`:
+# - The finding ends with each prober's next login. If MaxScale or the plugin `connection_control` has made the probers pause for long, you
+#   can restart the nodes one at a time to end the pause.
+#
+# While `connection_control` makes the probers pause their logins:
+# - The probers notice a hang or a recovery late: by minutes after an hour, and by 40 minutes after a day. Ten minutes into a pause, the
+#   target becomes `unknown`.
+#
+# How a TCP probe avoids MySQL's block:
+# - A TCP probe that sends and expects nothing does not complete its connections to port 3306, unless the prober stalls for 200 ms. On
+#   another port, the probes of a listed target do the same once they have heard MySQL's greeting. Use `mysql_ping` to read the greeting, or
+#   to probe another port through `/probe`.
+
 import json
 import socketserver
 from contextlib import suppress

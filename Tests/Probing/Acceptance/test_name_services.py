@@ -1,5 +1,8 @@
 """Names that only the C library finds, with a name service that the test compiles. `check_mdns.py` has the real Avahi."""
 
+# A container's name:
+# - A target is down if systemd-resolved refuses a container's name, such as `webapp`.
+
 import json
 import subprocess
 

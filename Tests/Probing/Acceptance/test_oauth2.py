@@ -1,5 +1,18 @@
 """Modules with `oauth2`, on a real node, against a token server and a site that wants its tokens."""
 
+# What happens without a usable token:
+# - When the token server fails, the node keeps its token until that expires. Without a token, a probe still connects to its target, but
+#   sends no request:
+# - The target's DNS lookup, TCP connection or TLS handshake fails. The target is down, with that reason.
+# - The target accepts the connection. The target is `unknown` for five minutes. Then it is down, with the reason `no token`.
+# - You run a one-off probe, with `quorum-exporter probe` or with `/probe` for a target that has no verdict. The probe fails at once, as in
+#   blackbox_exporter. The token request counts against its timeout.
+# - When a target responds with an unexpected 401 or 403, the token may have been revoked. So the target fails only once it has refused
+#   three tokens in a row. After you have given the client more rights, reload the module file to get a new token at once.
+#
+# A limit, and what happens beyond it:
+# - a token response: 64 KiB; the node has no token
+
 import base64
 import json
 import secrets

@@ -1,5 +1,18 @@
 """Where `/probe` takes its result from, and its limits. test_differential.py compares its parameters and metrics."""
 
+# Parameters and timeouts:
+# - As in blackbox_exporter, a probe's timeout is 0.5 s below Prometheus's scrape timeout, or the module's `timeout` if that is shorter.
+#   Without Prometheus's timeout header, the node assumes 120 s. Probes do not count against `--web.max-requests`.
+# - Give a built-in module by its exact name. The debug output never shows the module's definition.
+#
+# The statuses of a request that gets no result:
+# - 400: The request has no target or an unknown module. Or its `hostname` is invalid, or differs from the module's `Host` header.
+# - 500: The timeout header is not a number.
+# - 503: The request needs a new probe, and 1,000 probes are in flight already.
+# - 503: The request needs a new probe, and this node cannot probe, because the module is unsupported, the resolver fails, or no file
+#   descriptors are left.
+# - 503: The probe got no response, and this node is isolated.
+
 import http.client
 import http.server
 import json

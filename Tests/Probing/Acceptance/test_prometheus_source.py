@@ -1,5 +1,28 @@
 """Importing targets from servers that respond as Prometheus does, and fail on demand."""
 
+# Details of an import:
+# - An imported target keeps at most 64 labels, and 1,024 bytes of each value. If a longer value is a check, such as `quorum_json`, the
+#   target is `unknown`.
+# - a request without `module` that seems to be for a different exporter, for example because of the parameter `auth_module` or port 9104:
+#   Skipped, with a warning. If it is a blackbox job, give it the parameter `module`.
+# - a target without a scrape interval, as vmagent lists them: The interval is the discovered label `__scrape_interval__`, or else the
+#   node's own.
+# - If a response has `warnings`, as Thanos sends with a partial list, the cluster removes no target, and logs that.
+# - A target that is already imported stays, even if you remove its module from the module file.
+# - A target whose token is replaced gives way to the new one at once.
+#
+# The selector `member=NAME`:
+# - The selector also selects imported targets that have the label `member=NAME` in Prometheus.
+#
+# The name of an imported target:
+# - An imported target's name is `TARGET#MODULE`, followed by `#HOSTNAME` if it has a `hostname`. A target of an ordinary job is called
+#   `host:port`. If a different target already has that name, `@JOB` is appended. Tokens in names and labels are masked, and a name with a
+#   masked token has the form `TARGET#HASH#MODULE`. If jobs probe the same target for another `team` or `severity`, the job with the
+#   shortest interval keeps the name, and the others' targets get `#TEAM#SEVERITY` appended.
+#
+# The same probe in several jobs:
+# - If the intervals are equal, the job whose name sorts first wins.
+
 import http.server
 import json
 import re

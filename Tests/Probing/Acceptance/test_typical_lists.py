@@ -1,5 +1,11 @@
 """Lists that were written for blackbox_exporter give the verdicts that their owners expect, without a module file."""
 
+# Which targets count as a URL for `--watch.url-interval`:
+# - A target counts as a URL if it uses the built-in HTTP probe, or if its address starts with `http://`, `https://`, `ws://` or `wss://`.
+#
+# The built-in HTTP probe of a target that is written as `host:port`:
+# - The probe ignores `__metrics_path__` if the value is `/probe`.
+
 import http.server
 
 from programs import serve

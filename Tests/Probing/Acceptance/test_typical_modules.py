@@ -1,5 +1,16 @@
 """Three nodes decide on targets with every usual shape of module."""
 
+# The prober `tcp`:
+# - The target is `host:port`. With `tls: true`, the probe starts with a TLS handshake. `query_response` is a list of steps with these keys:
+# - `expect`: reads lines until one matches
+# - `expect_bytes`: requires exactly these bytes
+# - `labels`: `name` and `value` pairs for `probe_expect_info`
+# - `send`: sends the text and a line feed. In `send` and `labels`, `${1}` stands for the first capture group of `expect`.
+# - `starttls`: changes to TLS
+# - Write raw bytes as base64 after YAML's tag `!!binary`, as in `expect_bytes: !!binary AP8=`. The tag works for any option, but only
+#   `send`, `expect_bytes` and `body` can hold bytes that are not UTF-8.
+# - With blackbox_exporter's STARTTLS example, PostgreSQL logs a fatal error for each probe, although the target is up.
+
 import json
 from pathlib import Path
 

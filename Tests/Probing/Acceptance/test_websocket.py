@@ -1,5 +1,11 @@
 """The `websocket` prober, and what else blackbox_exporter 0.29 has added to `/probe`, on a real node."""
 
+# The options of the prober `websocket`:
+# - The target is a `ws://` or `wss://` URL, and must complete the handshake without a redirect.
+# - `http_config`: credentials, `oauth2`, `tls_config` and the proxy, as for `http`
+# - `headers`: header names, each with `values`, `secrets` or `files`
+# - `query_response`: steps as for `tcp`, but `expect` tests only the next whole message, and `send` adds no line feed
+
 import base64
 import hashlib
 import json

@@ -1,5 +1,8 @@
 """What the API and the page say when most targets are down, for several reasons."""
 
+# The parameter `fold` of /api/v1/targets:
+# - If a parent is in the response, the targets whose pages wait for that parent are left out. `fold` is ignored if you give `group`.
+
 import json
 import re
 

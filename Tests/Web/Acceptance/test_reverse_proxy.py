@@ -1,5 +1,8 @@
 """The status page and the public page in Chromium, behind nginx and in frames."""
 
+# In /http_sd:
+# - If several nodes share a host and port, each gets a label `instance` that includes its path.
+
 import json
 import re
 from contextlib import ExitStack

@@ -1,5 +1,25 @@
 """Real handshakes with a node's web port. A client counts as admitted when its request gets a response."""
 
+# Settings that are off by accident:
+# - A template with an unset variable, or a typo, must not leave a port open. So a node does not start in these cases, and `check-config`
+#   fails:
+#   - In the web configuration, `basic_auth_users`, `client_auth_type` or `client_allowed_sans` is empty, or `tls_server_config` has no
+#     certificate. A running node keeps its former configuration.
+#   - `--web.config.file`, `--web.listen-address` or `--cluster.tls-certificate` is not set, but its key or its variable is there and empty.
+#   - One of those three options is not set, but a variable looks like a misspelling of it, such as `QUORUM_WEB_CONFIGFILE`.
+# - If you do not want the protection, remove the key or the variable.
+#
+# Client certificates:
+# - The node treats each certificate in `client_ca_file` as a trust anchor, even if it is not a root. So if you list only an intermediate
+#   CA, the node admits the clients of that CA, and not those of other CAs under the same root.
+# - `client_allowed_sans` compares whole names, without wildcards. It protects nothing with `RequireAnyClientCert`, because anyone can make
+#   a certificate with an allowed name.
+# - A connection that is already open stays open when its client's certificate expires. After you change `client_ca_file`,
+#   `client_auth_type` or `client_allowed_sans`, each client has to connect again.
+#
+# Headers:
+# - The status page uses only `frame-ancestors` from your policy.
+
 import contextlib
 import ipaddress
 import json

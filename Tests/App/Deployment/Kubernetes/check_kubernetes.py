@@ -1,5 +1,8 @@
 """The commands of docs/kubernetes.md on real kubelets, for `make test-kubernetes`. Each test installs anew."""
 
+# Other names for the objects:
+# - kustomize's `namePrefix` does not work, because the nodes' command line names the pods and the Service. Use another namespace instead.
+
 import json
 import os
 import re

@@ -1,4 +1,17 @@
 """The oracle for targets behind a parent (outages.md, Gateways and hosts)."""
+
+# What happens to the page of a target that is down:
+# - The parent still counts as up, or its alert does not fire yet. The page waits up to a minute longer than usual.
+# - The parent is down, and either its alert fires or it is in maintenance. The page waits for as long as that lasts.
+# - The parent recovers. The hold starts again. If no new probe has a result, the target pages after two minutes.
+# - The target was still working a minute after the parent went down, or the parent's `severity` is `warning`, `info` or `none`. The target
+#   pages as usual.
+# - No target has the parent's name, or the labels form a cycle. The target pages as usual, and `status` reports the label.
+# - If a parent's hold is longer than that of a target behind it, that target can page first.
+#
+# The label `quorum_depends_on`:
+# - The label has no effect on the parent itself, so you can list the parent in the same group as the targets behind it.
+
 import math
 import re
 from collections.abc import Iterator
