@@ -1,5 +1,22 @@
 """Each alert of the sources and the rule file has a runbook and a row in docs/alerts.md. Each kind of finding has those, and a rule."""
 
+# Where the delays can differ from the table of alerts:
+# - The alert about an outage can wait longer, for example while the target is flapping, or if it has a hold of its own.
+# - `QuorumServerWaiting` waits for the target's hold if that is longer than five minutes.
+# - `QuorumPagesFailing` fires only after Alertmanager has had time to deliver a page. That time is 25 s plus the `group_interval` of the
+#   routes for pages, or 25 s plus their `group_wait` if that is longer. The table has the delay for the bundled routes.
+# - The rules treat the conditions of `QuorumProbersMissing` and `QuorumServersUnwatched` as true for 75 s after they have ended. So these
+#   two alerts can fire for a condition that lasted 75 s less than their delay.
+#
+# The delays with a lower hold:
+# - `--alert.for` is 30 s by default. A lower value shortens the following delays in proportion, so 15 s halves them:
+#   - the delays of findings
+#   - the cluster's delays for the warnings of targets, for `QuorumProbersMissing` and for `QuorumServersUnwatched`
+# - These limits apply:
+#   - `QuorumServersUnwatched` waits for at least 30 s, and `QuorumServerWaiting` for at least five minutes.
+#   - A finding never alerts before `status` shows it. For `memory_low`, that takes ten minutes.
+
+import math
 import re
 import textwrap
 from dataclasses import dataclass
@@ -15,66 +32,6 @@ SHARED = "QuorumFinding"
 GROUP_SIZE = 20
 NONE = "–"
 HOLD = "`--alert.for`"
-
-CONDITIONS = {
-    "QuorumAlertSettingsDiffer": "The nodes have different alert settings, or the leader posts no alerts.",
-    "QuorumAlertmanagerFailing": "An Alertmanager does not accept a node's alerts.",
-    "QuorumAlertsUnconfirmed": "A node cannot confirm that an Alertmanager keeps its alerts.",
-    "QuorumAllTargetsGone": "Prometheus reaches no node of the cluster, or has no scrape job for it.",
-    "QuorumCertificateEnds": "A certificate or CA of a member expires soon, or has expired.",
-    "QuorumFinding": "The monitoring itself has a problem.",
-    "QuorumLeaderAlive": "Always, for a dead man's switch.",
-    "QuorumLeaderFlapping": "The leader changes more often than restarts explain.",
-    "QuorumLeaderTooOld": "The scrape lacks metrics that the rules need.",
-    "QuorumLogLinesDropped": "A node has dropped log lines in the last 15 minutes.",
-    "QuorumMaintenanceFileRefused": "A node's maintenance file has an error.",
-    "QuorumMaintenanceFilesDiffer": "The nodes have different maintenance files.",
-    "QuorumMemberBehind": "A member's log is more than a minute behind the leader's.",
-    "QuorumMemberDegraded": "A member's disk is slow or hangs, or its data is gone.",
-    "QuorumMemberFlapping": "A member goes down and up again and again.",
-    "QuorumMemberStatusUnknown": "The cluster has never heard from a member.",
-    "QuorumMixedClusters": "Different clusters are scraped under the same labels.",
-    "QuorumModuleFileRefused": "A node's module file has an error.",
-    "QuorumModulesDiffer": "The nodes have different module files.",
-    "QuorumMostServersDown": "At least three targets are down, and they are at least 55 % of the targets.",
-    "QuorumNoLeader": "The cluster has lost its quorum.",
-    "QuorumNoSpare": "No voter is down, but the loss of one could end the quorum.",
-    "QuorumNoView": "The cluster has a leader, but Prometheus does not get its view.",
-    "QuorumNodeDown": "A member is down.",
-    "QuorumNodeNotReady": "A node runs, but has not caught up with the cluster.",
-    "QuorumNodeNotScraped": "Prometheus does not scrape one of the nodes.",
-    "QuorumPagesAtRisk": "A receiver of pages fails at every Alertmanager.",
-    "QuorumPagesFailing": "No Alertmanager could deliver a page to any pager.",
-    "QuorumPlaceUnfit": "A prober is not ready, so the others decide without it.",
-    "QuorumProberImpaired": "A prober is isolated, overloaded or not ready.",
-    "QuorumProberOverloaded": "A prober lacks the CPU or the file descriptors for its probes.",
-    "QuorumProbersMissing": "Too few of the probers that a target names are working.",
-    "QuorumReceiverFailing": "Alertmanager's notifications to a receiver fail or hang.",
-    "QuorumReloadFailed": "A node could not reload its configuration.",
-    "QuorumReplicaDiverged": "A node's copy of the cluster's state has differed from the others in the last day.",
-    "QuorumReservedLabel": "The scrape job sets a label that hides the outages from the rules.",
-    "QuorumResolverFailing": "A node's DNS resolver fails.",
-    "QuorumServerCertificateEnds": "A target's certificate expires soon, or has expired.",
-    "QuorumServerDown": "A target is down.",
-    "QuorumServerFallback": "A target is up, but one of its IP addresses fails, or requests for gzip fail.",
-    "QuorumServerFlapping": "A target goes down and up again and again.",
-    "QuorumServerPartial": "A target has failed from some probers for five minutes, while others reach it.",
-    "QuorumServerSlow": "A target responds slowly.",
-    "QuorumServerUnreliable": "Some of a target's probes fail, although it is up.",
-    "QuorumServerWaiting": "A target is down, and does not page because its parent is down.",
-    "QuorumServersNotProbed": "A node cannot probe some targets.",
-    "QuorumServersUnwatched": "Too few probers are ready, or the state of most targets is unknown.",
-    "QuorumTargetSourceStale": "No node gets a usable target list from a Prometheus server.",
-    "QuorumTest": "You have run `quorum-exporter alerts test`.",
-    "QuorumTwoLeaders": "Two nodes have both claimed to be the leader for three minutes.",
-    "QuorumUnwatched": "The monitoring has had a gap in the last day.",
-    "QuorumViewStale": "The cluster has a leader but commits nothing, as when most voters cannot write to disk.",
-    "QuorumWatchListDiffers": "A node's target file differs from the active list.",
-    "QuorumWatchListHeld": "A node holds back a part of its target file, because the file was out of date.",
-    "QuorumWatchListRefused": "A node's target file has an error.",
-    "QuorumWatchdog": "Always, for a dead man's switch.",
-    "QuorumWebCertificateEnds": "The certificate of a node's web port expires soon, or has expired.",
-}
 # The delays of rules that have no `for`, because their expression or the leader does the waiting.
 WITHOUT_FOR = {
     "QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumMostServersDown": HOLD, "QuorumServerWaiting": "5 min",
@@ -220,18 +177,21 @@ def test_the_rules_have_every_kind() -> None:
 
 
 def test_the_page_has_every_alert() -> None:
-    assert set(CONDITIONS) == set(alerts())
     rows = [
         (f"[`{alert}`]({f'runbooks.md#{alert.lower()}' if alert in runbooks() else 'alerting.md'})", severity(alert),
-         rule_delay(alert), posted().get(alert, NONE), CONDITIONS[alert])
+         rule_delay(alert), posted().get(alert, NONE))
         for alert in alerts()]
-    heads = ("alert", "severity", "rules", "cluster", "condition")
+    heads = ("alert", "severity", "rules", "cluster")
     expect_generated("docs/alerts.md", "alerts", table(heads, rows))
 
 
 def test_the_page_has_every_kind() -> None:
     links = {kind: f"[`{kind.name}`](runbooks.md#{kind.heading.lower()})" for kind in kinds()}
     own = [(link, f"`{kind.alert}`") for kind, link in links.items() if kind.heading != kind.name]
-    others = [(link, duration(kind.seconds) if kind.alert else "never alerts") for kind, link in links.items() if kind.heading == kind.name]
+    by_delay: dict[str, list[str]] = {}
+    for kind in sorted(links, key=lambda kind: kind.seconds if kind.alert else math.inf):
+        if kind.heading == kind.name:
+            by_delay.setdefault(duration(kind.seconds) if kind.alert else "never alerts", []).append(links[kind])
+    others = [(delay, ", ".join(names)) for delay, names in by_delay.items()]
     expect_generated("docs/alerts.md", "findings", "\n".join([
-        table(("kind", "delay"), others), "These kinds have an alert of their own:\n", table(("kind", "alert"), own)]))
+        table(("delay", "kinds"), others), "These kinds have an alert of their own:\n", table(("kind", "alert"), own)]))
