@@ -41,7 +41,7 @@ def excuses(*records: Record) -> set[str | None]:
 
 def test_the_limits_are_those_that_the_manual_names() -> None:
     section = (ROOT / "docs/rare-cases.md").read_text().split("## Needless notifications")[1].split("\n#")[0]
-    assert re.findall(r"(?m)^\| `([\w-]+)` \|", section) == list(LIMITS)
+    assert sorted(" ".join(re.findall(r"<!-- (.*?) -->", section)).split()) == sorted(LIMITS)
 
 
 @pytest.mark.parametrize(("limit", "cause", "within", "beyond"), [

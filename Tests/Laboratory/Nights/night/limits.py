@@ -1,4 +1,32 @@
-"""The only excuses for a violation: the limits that docs/rare-cases.md states under "Needless notifications", by their names there."""
+"""A violation's only excuses: the limits that docs/rare-cases.md states under "Needless notifications", by the names in its comments."""
+
+# What each limit allows:
+# - `returning-machine`: When a machine returns, its Alertmanager can repeat a page, or send an outdated page or `QuorumNoLeader`. The
+#   resolved notification that follows may not name each of the page's targets. `QuorumReceiverFailing` can fire too.
+# - `forgotten-page`: When a machine returns, its Alertmanager can send an outdated notification that omits the newer alerts of the group.
+#   That notification may even say that the group is resolved. You are paged about the newer alerts again within one `group_interval`.
+# - `split-peers`: If the Alertmanagers cannot reach each other, each of them sends every notification. An Alertmanager that the leader
+#   cannot reach does not learn that alerts have resolved. The node on its machine also pages you with `QuorumNoLeader`.
+# - `refusing-receiver`: If a receiver refuses a notification, or takes longer than `--cluster.peer-timeout` to accept it, the receiver can
+#   get one copy from each Alertmanager.
+# - `simultaneous-peers`: After a power cut, a machine's Alertmanager can repeat a notification that a peer has sent in the last 2 s.
+#   Without `--cluster.pushpull-interval=2s`, it repeats its peers' notifications for minutes.
+# - `repeated-resolve`: A resolved notification can arrive a second time after a change of leader, or if an Alertmanager has restarted,
+#   reloaded or failed since the outage began.
+# - `restarted-peer`: After one Alertmanager has restarted or reloaded, its peers can report a recovered target as down again, a few seconds
+#   after you were told that it has recovered. You still get a resolved notification for the group, but it may not name that target.
+# - `overtaken-peer`: A notification can omit an alert that a peer has just paged you about, or say that the group is resolved. The next
+#   notification then pages you about that alert again. You cannot prevent this after a machine has been away. To prevent it among healthy
+#   peers, set `group_wait` above (peers − 1) × `--cluster.peer-timeout`, such as 12 s for three peers. That delays every page.
+# - `unsaved-notification`: If all Alertmanagers are killed within 15 s after a notification, you can get that notification again, or no
+#   resolved notification for it.
+# - `unpaged-resolve`: If an alert starts and ends between two notifications of its group, the second notification can list it as resolved,
+#   although you were never paged about it.
+# - `changed-label`: If you edit a target's labels during its outage, you are notified again.
+# - `unmuted`: When a silence or a maintenance ends during an outage, you can be notified about the alert's whole group again.
+# - `replaced-target`: If one edit changes both a target's name and how it is probed, the target loses its history, silence and maintenance,
+#   and pages again.
+
 from collections.abc import Callable
 from itertools import takewhile
 from typing import NamedTuple
