@@ -195,6 +195,8 @@ public final class ByteStream {
         isWorking = true
         ready.formUnion(events.intersection([.read, .write]))
         if !events.isDisjoint(with: [.error, .hangUp]) { noteHangUp() }
+        // A paused stream does not read, so it would otherwise notice a reset only with its next write.
+        if events.contains(.error), isPaused, failure == nil { failure = .system(SystemError(ECONNRESET)) }
         if canRead { read() }
         write()
         if let failure = dueFailure {

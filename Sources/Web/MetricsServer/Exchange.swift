@@ -7,6 +7,5 @@ struct Exchange: Sendable {
     let remote: String
     /// The client's host; empty on a Unix socket.
     let host: String
-    /// A stream that finishes when the client has closed the connection, or its side of it.
-    let presence: AsyncStream<Never>
+    let presence: Presence
 }

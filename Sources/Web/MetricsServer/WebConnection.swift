@@ -15,7 +15,9 @@ final class WebConnection {
     /// The TLS settings with which the connection was opened. A reload does not change them.
     let tls: ServerTLS?
     private let onEvent: (Event) -> Void
-    private var presence: AsyncStream<Never>.Continuation?
+    private var presence: Presence?
+    /// How many bytes of the present response `checkClient` has sent in advance.
+    private var earlyBytes: Int = 0
     /// Whether the connection ends with the present response.
     private var closes: Bool = false
     private var hasHungUp: Bool = false
@@ -37,6 +39,8 @@ final class WebConnection {
     private static let readBytes: Int = 8_192
     /// The size of the kernel's send buffer. With a larger one, it would take long to notice that a client does not read.
     private static let sendBufferBytes: Int = 262_144
+    /// How every response begins.
+    private static let responseStart: [UInt8] = Array("HTTP/1.".utf8)
     /// The response to plain HTTP on a TLS port. It uses the wording of Go's servers, which people search for.
     private static let plaintextReply: [UInt8] = Array(
         "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n".utf8)
@@ -62,7 +66,8 @@ final class WebConnection {
     /// Sends the response to the request in flight.
     func send(_ response: OutgoingResponse) {
         state.responseBegan(now: MonotonicClock.now)
-        stream.send(response.head(isHTTP10: reader.isHTTP10, closes: closes))
+        stream.send(Array(response.head(isHTTP10: reader.isHTTP10, closes: closes).dropFirst(earlyBytes)))
+        earlyBytes = 0
         stream.send(response.body)
     }
 
@@ -80,7 +85,7 @@ final class WebConnection {
 
     /// Ends the connection at once, whatever is in flight.
     func close() {
-        presence?.finish()
+        presence?.closed()
         stream.close()
         onEvent(.closed)
     }
@@ -95,7 +100,7 @@ final class WebConnection {
         case .plaintextRefused: break
         case .hungUp:
             hasHungUp = true
-            presence?.finish()
+            checkClient()
         // The client has closed its side. All its complete requests have had their responses by now, because the stream is paused during a
         // request, and holds this event back.
         case .inputEnded:
@@ -121,10 +126,20 @@ final class WebConnection {
         case .refused(let status): refuse(status: status)
         case .request(let request):
             awaitResponse(closes: !request.keepsAlive)
-            let watch = AsyncStream<Never> { presence = $0 }
-            if hasHungUp { presence?.finish() }
+            let watch: Presence = Presence()
+            presence = watch
+            if hasHungUp { checkClient() }
             onEvent(.request(Exchange(request: request, connection: number, remote: remote, host: host, presence: watch)))
         }
+    }
+
+    /// Finds out whether a client that has hung up still waits for its response, as `nc` does. Only sending something shows that: a client
+    /// that has left resets the connection.
+    private func checkClient() {
+        presence?.hungUp()
+        guard case .responding = state.phase, earlyBytes == 0 else { return }
+        earlyBytes = Self.responseStart.count
+        stream.send(Self.responseStart)
     }
 
     private func refuse(status: Int) {

@@ -23,11 +23,11 @@ public struct WebRequest: Sendable {
     /// The client's address, for logs.
     public let remote: String
     private let fields: HeaderFields
-    private let presence: AsyncStream<Never>
+    let presence: Presence
 
     init(
         method: WebMethod, target: RequestTarget, fields: HeaderFields, body: [UInt8], remote: String,
-        presence: AsyncStream<Never> = AsyncStream { _ in }
+        presence: Presence = Presence()
     ) {
         self.method = method
         path = target.path
@@ -43,7 +43,7 @@ public struct WebRequest: Sendable {
         await withTaskGroup(of: Value?.self) { group in
             group.addTask(operation: work)
             group.addTask {
-                for await _ in presence {}
+                for await _ in presence.untilHangUp {}
                 return nil
             }
             for await ended in group {

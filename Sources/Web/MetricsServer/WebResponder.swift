@@ -85,6 +85,8 @@ struct WebResponder: Sendable {
     }
 
     private func handle(_ request: WebRequest, by route: Route) async -> WebResponse {
+        // The request may have waited for its thread. A change is made in any case, but nobody needs a document. The status is nginx's.
+        if request.method == .get, request.presence.hasLeft { return .text("the client has left", status: 499) }
         do {
             return try await route.handler(request)
         } catch {

@@ -1,3 +1,4 @@
+import Dispatch
 import MetricsServer
 import Streams
 import TestSupport
@@ -80,6 +81,43 @@ import Testing
             await arrived.wait()
             try await client.finishSending()
             for _ in 0..<2 { #expect(try await client.response().text == "cancelled\n") }
+        }
+    }
+
+    @Test func `a queued document is skipped if its client has left, but not a change, nor after a half-close`() async throws {
+        let (arrived, release, handled) = (Signal(), DispatchSemaphore(value: 0), Collected<String>())
+        @Sendable func occupyThread() -> WebResponse {
+            arrived.fire()
+            release.wait()
+            return .text("done")
+        }
+        let noted = [WebMethod.get, .post].map { method in
+            Route(method, "/noted") { request in
+                handled.add(request.queryValue("by") ?? "")
+                return .text("noted")
+            }
+        }
+        let others = [Route(.get, "/busy") { _ in occupyThread() }, Route(.get, "/urgent", always: .urgent) { _ in .text("ok") }]
+        try await withServer(noted + others) { server async throws in
+            defer { release.signal() }
+            let busy = try await server.connect()
+            try await busy.send("GET /busy HTTP/1.1\r\n\r\n")
+            await arrived.wait()
+            for start in Array(repeating: "GET /noted?by=leaver", count: 30) + ["POST /noted?by=writer"] {
+                let client = try await server.connect()
+                try await client.send(start + " HTTP/1.1\r\nContent-Length: 0\r\n\r\n")
+                try await client.close()
+            }
+            var patient = try await server.connect()
+            try await patient.send("GET /noted?by=patient HTTP/1.1\r\n\r\n")
+            try await patient.finishSending()
+            // Each response to another client gives the loop turns in which it notices who has left.
+            for _ in 0..<50 { _ = try await server.get("/urgent") }
+            release.signal()
+            #expect(try await patient.response().text == "noted\n")
+            _ = try await server.get("/noted?by=last")
+            #expect(handled.all.sorted() == ["last", "patient", "writer"])
+            try await busy.close()
         }
     }
 
