@@ -63,7 +63,10 @@ extension Replica {
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
         if round.targetSet != nil { planners?.judgeAgain(at: moment.monotonic) }
-        if round.targetSet?.change != nil { targetsOrMembersChanged() }
+        if round.targetSet?.change != nil {
+            targetsOrMembersChanged()
+            targetsToReplay += view.targetSet.rows.count
+        }
         if round.maintenanceDates != nil { planners?.targetsOrMembersChanged() }
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
         // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.
