@@ -2,6 +2,7 @@ package import Alerting
 package import ClusterHealth
 package import ExporterConfiguration
 import Foundation
+import JSONText
 import ProbeHTTP
 import ProbeOptions
 import RaftCore
@@ -91,7 +92,7 @@ package struct AlertmanagerClient: Sendable {
         }
         let body: [UInt8]
         do {
-            body = Array(try JSONEncoder().encode(documents))
+            body = try JSONText.encode(documents)
         } catch {
             throw Failure(text: "the alerts cannot be encoded")
         }

@@ -1,5 +1,5 @@
 import CommandParsing
-import FoundationEssentials
+import JSONText
 import StatusDocuments
 
 /// The output format of a read-only command.
@@ -13,10 +13,8 @@ package struct OutputOptions: ParsableArguments {
     }
 
     /// Encodes a document for printing. Also escapes the characters that JSON allows but a terminal would act on.
-    package static func json(_ document: some Encodable) throws -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        let lines = Array(try encoder.encode(document)).split(separator: UInt8(ascii: "\n"))
-        return lines.map { String(decoding: $0, as: UTF8.self).printable }.joined(separator: "\n")
-    }
+    package static func json(_ document: some Encodable) throws -> String { json(encoded: try JSONText.encode(document)) }
+
+    /// Like `json`, for a document that a node has already encoded.
+    static func json(encoded: [UInt8]) -> String { JSONText.indented(encoded, escaping: \.printable) }
 }

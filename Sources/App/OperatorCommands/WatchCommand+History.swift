@@ -81,7 +81,19 @@ struct DocumentSource: ParsableArguments {
     func wallMilliseconds() throws -> Int64 { try (web.node() ?? options.node()).wallMilliseconds() }
 
     func get<Document: Decodable>(_ type: Document.Type, _ path: String) throws -> Document {
-        let node = try web.node() ?? options.node()
-        return try Administration.document(type, HTTPFetch.all([node.request(path)], within: StatusCommand.budgetSeconds)[0], of: node)
+        let (outcome, node): (HTTPOutcome, AskedNode) = try fetch(path)
+        return try Administration.document(type, outcome, of: node)
+    }
+
+    /// The response as the node has sent it. Throws as `get` does, unless it is a document of this type.
+    func body(_ path: String, of type: (some Decodable).Type) throws -> [UInt8] {
+        let (outcome, node): (HTTPOutcome, AskedNode) = try fetch(path)
+        _ = try Administration.document(type, outcome, of: node)
+        return try Administration.body(outcome, of: node)
+    }
+
+    private func fetch(_ path: String) throws -> (HTTPOutcome, AskedNode) {
+        let node: AskedNode = try web.node() ?? options.node()
+        return (HTTPFetch.all([node.request(path)], within: StatusCommand.budgetSeconds)[0], node)
     }
 }

@@ -4,6 +4,7 @@ import Diagnostics
 import DocumentFiles
 import FoundationEssentials
 import Glibc
+import JSONText
 import StatusDocuments
 import WatchList
 
@@ -35,6 +36,13 @@ extension WatchCommand {
         @OptionGroup var source: DocumentSource
         @OptionGroup var output: OutputOptions
 
+        /// Enough of a `TargetsDocument` to tell it from another program's response. Decoding all targets would take ten times as long.
+        private struct Outline: Decodable {
+            let total: Int
+            let stale: Bool
+            let blind: Bool
+        }
+
         public init() {}
 
         public func validate() throws {
@@ -46,10 +54,11 @@ extension WatchCommand {
         }
 
         public func run() throws {
+            guard !output.isJSON else { return print(OutputOptions.json(encoded: try source.body(path, of: Outline.self))) }
             let found = try source.get(TargetsDocument.self, path)
             let text = TargetsText(
                 colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: try source.wallMilliseconds())
-            try output.write(found, or: text.list(found))
+            for line in text.list(found) { print(line) }
         }
 
         var path: String {
@@ -95,7 +104,7 @@ extension WatchCommand {
             let (list, warnings) = try WatchCommand.read(files, allowsEmpty: allowsEmpty, modules: modules)
             _ = try settings.get()
             for warning in warnings { WatchCommand.warn(warning) }
-            let body = Array(try JSONEncoder().encode(list))
+            let body = try JSONText.encode(list)
             let node = try options.node()
             guard !isDryRun else {
                 let request: HTTPRequest = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import JSONText
 import Zlib
 
 /// One page of a node's events that match a query, starting from the newest.
@@ -49,7 +50,7 @@ public struct EventPage: Codable, Equatable, Sendable {
     public func packed() throws -> [UInt8] {
         var page: EventPage = self
         while true {
-            let plain: [UInt8] = Array(try JSONEncoder().encode(page))
+            let plain: [UInt8] = try JSONText.encode(page)
             let bytes: [UInt8] = try gzip(plain)
             let fits: Bool = bytes.count <= Self.maximumPackedBytes && plain.count <= Self.maximumUnpackedBytes
             if fits || page.events.isEmpty { return bytes }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import JSONText
 import SQLite
 
 /// The record's open database. Every call may wait for the disk.
@@ -93,10 +94,9 @@ final class EventTable {
     func newestTime() throws -> Int64? { try database.value("SELECT max(at) FROM events")?.integer?.plausible }
 
     func append(_ rows: ArraySlice<EventRow>, told: Int64?, now: Int64) throws {
-        let encoder: JSONEncoder = JSONEncoder()
         try write {
             for row in rows {
-                let event: String = String(decoding: try encoder.encode(row.event), as: UTF8.self)
+                let event: String = String(decoding: try JSONText.encode(row.event), as: UTF8.self)
                 let response: String? = row.event.response?.joined(separator: "\n")
                 let texts: [String] = [event, response ?? "", row.subjects, row.owner] + row.renames.flatMap { [$0.name, $0.former] }
                 let bytes: Int = texts.reduce(0) { $0 + $1.utf8.count }

@@ -30,18 +30,35 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
 
     public static func < (lhs: Timestamp, rhs: Timestamp) -> Bool { lhs.milliseconds < rhs.milliseconds }
 
-    public var description: String {
-        let (day, rest) = flooredDivision(milliseconds, 86_400_000)
-        let date = CivilDate(daysSince1970: day)
-        let seconds = rest / 1_000
-        return padded(date.year, 4) + "-" + padded(date.month, 2) + "-" + padded(date.day, 2) + "T" + padded(seconds / 3_600, 2) + ":"
-            + padded(seconds / 60 % 60, 2) + ":" + padded(seconds % 60, 2) + "." + padded(rest % 1_000, 3) + "Z"
-    }
+    public var description: String { text(separator: "T", hasFraction: true, zone: "Z") }
 
     /// The time for a reader, such as `2026-03-01 12:30:05 UTC`.
-    public var utcText: String {
-        let text: String = description
-        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
+    public var utcText: String { text(separator: " ", hasFraction: false, zone: " UTC") }
+
+    private func text(separator: Unicode.Scalar, hasFraction: Bool, zone: String) -> String {
+        let (day, rest) = flooredDivision(milliseconds, 86_400_000)
+        let date: CivilDate = CivilDate(daysSince1970: day)
+        let seconds: Int64 = rest / 1_000
+        var bytes: [UInt8] = []
+        func add(_ mark: Unicode.Scalar?, _ number: Int64, width: Int) {
+            if let mark { bytes.append(UInt8(ascii: mark)) }
+            var left: Int64 = number
+            bytes += repeatElement(UInt8(ascii: "0"), count: width)
+            for offset in 1...width {
+                bytes[bytes.count - offset] += UInt8(left % 10)
+                left /= 10
+            }
+        }
+        bytes.reserveCapacity(24)
+        add(nil, date.year, width: 4)
+        add("-", date.month, width: 2)
+        add("-", date.day, width: 2)
+        add(separator, seconds / 3_600, width: 2)
+        add(":", seconds / 60 % 60, width: 2)
+        add(":", seconds % 60, width: 2)
+        if hasFraction { add(".", rest % 1_000, width: 3) }
+        bytes += zone.utf8
+        return String(decoding: bytes, as: UTF8.self)
     }
 }
 
@@ -141,9 +158,4 @@ private struct DigitScanner {
 private func flooredDivision(_ dividend: Int64, _ divisor: Int64) -> (quotient: Int64, remainder: Int64) {
     let (quotient, remainder) = dividend.quotientAndRemainder(dividingBy: divisor)
     return remainder < 0 ? (quotient - 1, remainder + divisor) : (quotient, remainder)
-}
-
-private func padded(_ number: Int64, _ width: Int) -> String {
-    let digits = String(number)
-    return String(repeating: "0", count: max(0, width - digits.count)) + digits
 }

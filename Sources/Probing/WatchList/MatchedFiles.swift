@@ -1,5 +1,6 @@
 import DocumentFiles
 import FoundationEssentials
+import JSONText
 
 /// The files that each pattern of `--watch.file` matched when the node last read a valid list.
 ///
@@ -22,7 +23,7 @@ public struct MatchedFiles: Equatable, Sendable {
 
     /// Saves the value in the storage path, replacing its file atomically. This blocks on the disk.
     public func write(storagePath: String) throws {
-        try JSONEncoder().encode(paths).write(to: URL(filePath: Self.path(in: storagePath)), options: .atomic)
+        try Data(JSONText.encode(paths)).write(to: URL(filePath: Self.path(in: storagePath)), options: .atomic)
     }
 
     private static func path(in storagePath: String) -> String { storagePath + "/target-files" }

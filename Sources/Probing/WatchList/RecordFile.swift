@@ -2,6 +2,7 @@ import Diagnostics
 import DocumentFiles
 import FoundationEssentials
 import Glibc
+import JSONText
 import SystemIO
 
 /// A file in the storage path, in which a node keeps something about its target files. Both methods block on the disk.
@@ -20,7 +21,7 @@ struct RecordFile<Value: Codable> {
 
     /// Replaces the file atomically.
     func write(_ value: Value) throws {
-        let bytes: [UInt8] = Array(try JSONEncoder().encode(value))
+        let bytes: [UInt8] = try JSONText.encode(value)
         func failure() -> WatchListErrors {
             WatchListErrors(remarks: [Remark(.finding, "\(path) cannot be written: \(fileReason(errno))")])
         }

@@ -1,6 +1,7 @@
 import CommandFixtures
 import CommandParsing
 import Foundation
+import JSONText
 import StatusDocuments
 import Testing
 
@@ -212,7 +213,7 @@ import Testing
         try scratch.file("list.yml", "- targets: [db1:5432]\n  labels: {rack: r7}\n- targets: ['http://web1/x']\n")
         let list = try WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list
         #expect(list.targets.map(\.probe) == ["tcp", "http"] && list.targets.map(\.address) == ["db1:5432", "http://web1/x"], "\(list)")
-        let bodyBytes = try JSONEncoder().encode(list).count
+        let bodyBytes = try JSONText.encode(list).count
         let node = try Listener(at: .socket(path: scratch.path + "/s"))
         Thread.detachNewThread {
             let answer = "HTTP/1.1 200 OK\r\n\r\n{\"added\":\(added),\"removed\":0,\"changed\":0,\"message\":\"done\"}"

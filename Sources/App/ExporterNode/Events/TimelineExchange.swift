@@ -1,6 +1,7 @@
 import ClusterHealth
 import EventRecord
 import Foundation
+import JSONText
 import Lifecycle
 import Logging
 import NodeReplica
@@ -92,7 +93,7 @@ actor TimelineExchange: Service {
         let (replies, reply) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
         defer { awaited[sequence] = nil }
         do {
-            let content: [UInt8] = Array(try JSONEncoder().encode(query))
+            let content: [UInt8] = try JSONText.encode(query)
             guard let wait = Self.reserve(content, in: &requestLimit) else { return EventPage(absence: .busy) }
             try await Task.sleep(for: wait)
             awaited[sequence] = (peer, reply)

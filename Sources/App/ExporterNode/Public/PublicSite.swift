@@ -3,6 +3,7 @@ import Dispatch
 import ExporterConfiguration
 import Exposition
 import FoundationEssentials
+import JSONText
 import Logging
 import MetricsServer
 import NodeReplica
@@ -136,9 +137,7 @@ actor PublicSite {
         document.name = look.name
         document.link = look.link
         document.logo = look.logo.map { _ in "logo" }
-        let encoder: JSONEncoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        let plain: [UInt8] = Array(try encoder.encode(document))
+        let plain: [UInt8] = try JSONText.encode(document)
         return Copy(document: document, plain: plain, compressed: try gzip(plain))
     }
 }

@@ -186,9 +186,5 @@ struct AdminRoutes: Sendable {
         }
     }
 
-    func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return WebResponse.json(Array(try encoder.encode(document)), status: status)
-    }
+    func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse { try .json(encoding: document, status: status) }
 }

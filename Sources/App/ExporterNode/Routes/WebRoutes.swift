@@ -251,7 +251,7 @@ struct WebRoutes: Sendable {
         for position in document.targets.indices {
             document.targets[position].silences = silenced?.ids(of: document.targets[position].name)
         }
-        return try json(document)
+        return try .json(encoding: document, coding: request.contentCoding)
     }
 
     private func page(_ request: WebRequest) -> WebResponse {
@@ -263,11 +263,7 @@ struct WebRoutes: Sendable {
         return response
     }
 
-    func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return WebResponse.json(Array(try encoder.encode(document)), status: status)
-    }
+    func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse { try .json(encoding: document, status: status) }
 }
 
 /// One entry of Prometheus's HTTP service discovery.
