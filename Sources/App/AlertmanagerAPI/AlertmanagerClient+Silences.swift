@@ -1,9 +1,13 @@
 package import Alerting
 import ClusterHealth
 import Foundation
+import JSONText
 import StatusDocuments
 
 extension AlertmanagerClient {
+    /// nginx accepts a request line of 8 KiB by default.
+    private static let maximumFilterBytes: Int = 4_000
+
     private struct Labelled: Decodable { let labels: [String: String] }
 
     private struct Stored: Codable {
@@ -30,10 +34,28 @@ extension AlertmanagerClient {
     }
 
     /// Returns the labels of every `Quorum…` alert, whichever cluster or Prometheus rule sent it. Silenced alerts are included.
-    package mutating func quorumAlerts() async throws(Failure) -> [Alert] {
-        try await read([Labelled].self, "/api/v2/alerts?filter=" + Words.percentEncoded(#"alertname=~"Quorum.+""#)).map { one in
+    ///
+    /// - Parameter members: if set, alerts whose label `member` has another value may be left out. None is left out while
+    ///   `QuorumMostServersDown` fires, because it can be silenced only together with all targets that are down.
+    package mutating func quorumAlerts(about members: [String]?) async throws(Failure) -> [Alert] {
+        let filters: [String] = [#"alertname=~"Quorum.+""#, members.flatMap(Self.filter(members:))].compactMap(\.self)
+        let query: String = filters.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
+        let found: [Alert] = try await read([Labelled].self, "/api/v2/alerts?" + query).map { one in
             Alert(labels: one.labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
         }
+        guard filters.count > 1, found.contains(where: { $0.name == .mostServersDown }) else { return found }
+        return try await quorumAlerts(about: nil)
+    }
+
+    /// A matcher for the alerts with one of these members or with none. Nil if it would be too long for a URL.
+    ///
+    /// The pattern has a dot for each character other than a letter or digit, because Alertmanager's versions read escapes differently.
+    private static func filter(members: [String]) -> String? {
+        guard members.reduce(0, { $0 + $1.utf8.count + "%7C".utf8.count }) <= maximumFilterBytes else { return nil }
+        let patterns: [String] = members.map { name in
+            String(name.unicodeScalars.map { $0.isASCII && ($0.properties.isAlphabetic || ("0"..."9").contains($0)) ? Character($0) : "." })
+        }
+        return #"member=~"(?s:\#(patterns.joined(separator: "|"))|)""#
     }
 
     package mutating func create(_ silence: Silence) async throws(Failure) {
@@ -43,7 +65,7 @@ extension AlertmanagerClient {
             comment: silence.comment)
         let body: [UInt8]
         do {
-            body = Array(try JSONEncoder().encode(stored))
+            body = try JSONText.encode(stored)
         } catch {
             throw Failure(text: "the silence cannot be encoded")
         }

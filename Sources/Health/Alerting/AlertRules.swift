@@ -10,6 +10,9 @@ public import StatusDocuments
 ///     rules.firing
 public struct AlertRules: Sendable {
     let sender: AlertSender
+    /// If set, only the targets with these names get a `QuorumServerDown`. The names are sorted, and each may be a target's present name or
+    /// that of its page.
+    var onlyTargets: [String]?
     /// The firing alerts, sorted by subject.
     private var entries: [Entry] = []
     private(set) var annotator: AlertAnnotator = AlertAnnotator()
@@ -58,7 +61,8 @@ public struct AlertRules: Sendable {
         all += warnings.evaluate(due, reading, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
         all += findings.evaluate(view, at: time, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
-        annotator.blameGroups(firing: firing)
+        // Grouping sorts the labels of all targets, and matters only to an alert that is sent.
+        if !sender.isImmediate { annotator.blameGroups(firing: firing) }
         for position in entries.indices {
             entries[position].alert = annotator.annotated(entries[position].alert, probes: probes)
         }
@@ -122,7 +126,11 @@ public struct AlertRules: Sendable {
     }
 
     private func targets(_ due: DueList, _ reading: ViewReading) -> [Entry] {
-        let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
+        let wanted: [DueList.TargetDown] = due.targets.filter { down in
+            onlyTargets.map { $0.position(of: down.page.subject.name) != nil || $0.position(of: reading[down.item.position].name) != nil }
+                ?? true
+        }
+        let alerting: [(item: OpenOutages.Item, entry: Entry)] = wanted.map { down in
             let outage: Outage.Details = down.item.details
             let page: Outage.Page = down.page
             let target: PublishedTarget = down.target
@@ -135,7 +143,7 @@ public struct AlertRules: Sendable {
             let held: Alert? = held(DueAlert.serverDown, page.subject.name, about: outage)
             return (down.item, Entry(alert: sender.serverDown(target, down.title, outage, page, held: held), source: source))
         }
-        guard let mass = massFailure(reading, alerting: alerting.map(\.item)) else { return alerting.map(\.entry) }
+        guard let mass = massFailure(reading, alerting: due.targets.map(\.item)) else { return alerting.map(\.entry) }
         let newestFirst: [Alert] = alerting.sorted { $0.item.details.since > $1.item.details.since }.map(\.entry.alert)
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }

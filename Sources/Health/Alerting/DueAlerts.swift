@@ -15,12 +15,15 @@ public struct DueAlerts: Sendable {
     let groups: [ArraySlice<Alert>]
     private var annotator: AlertAnnotator = AlertAnnotator()
 
-    /// - Parameter listed: the alerts that cannot be derived from a view, from `Delivery.listed`.
+    /// - Parameters:
+    ///   - listed: the alerts that cannot be derived from a view, from `Delivery.listed`.
+    ///   - targets: the names of the targets whose `QuorumServerDown` the caller needs, or nil for all. Thousands of those take long to make.
     /// - Complexity: O(targets × log targets)
-    public init(_ reading: ViewReading, sender: AlertSender, listed: [Alert] = []) {
+    public init(_ reading: ViewReading, sender: AlertSender, listed: [Alert] = [], targets: [String]? = nil) {
         var immediate: AlertSender = sender
         immediate.isImmediate = true
         var rules: AlertRules = AlertRules(immediate)
+        rules.onlyTargets = targets?.sorted()
         rules.evaluate(reading)
         let ofView: [Alert] = rules.firing.map { alert in
             guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else {

@@ -146,6 +146,18 @@ struct BothOutletsTests {
         #expect(due.alerts(in: SilenceScope(names, in: ViewReading(world.view))).map { $0.labels["alertname"] } == silenced)
     }
 
+    @Test mutating func aSilenceNeedsOnlyTheAlertsOfItsOwnTargets() {
+        world.decide(.silent, ["gateway", "db"])
+        world.wait(until: 310)
+        let reading = ViewReading(world.view)
+        let scopes = ["gateway", "db"].map { SilenceScope([$0], in: reading) }
+        let all = DueAlerts(reading, sender: OutageWorld.sender)
+        let some = DueAlerts(reading, sender: OutageWorld.sender, targets: scopes[0].members)
+        #expect(some.alerts(in: scopes[0]) == all.alerts(in: scopes[0]))
+        #expect(some.alerts(in: scopes[0]).map { $0.annotations["waiting_targets"] } == ["1"])
+        #expect([all, some].map { due in due.alerts(in: scopes[1]).contains { $0.name == .serverDown } } == [true, false])
+    }
+
     @Test mutating func silencingTheParentLeavesTheWarning() {
         world.decide(.silent, ["gateway", "db"])
         world.wait(until: 310)

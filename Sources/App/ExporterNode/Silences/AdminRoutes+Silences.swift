@@ -20,8 +20,13 @@ extension AdminRoutes {
         let chosen: SilenceScope
         let titles: TargetTitles
 
-        var due: DueAlerts { DueAlerts(reading, sender: sender, listed: service.listed) }
         var title: String { chosen.alertName ?? title(of: chosen.names) }
+
+        /// The due alerts of the scope, and those about the same targets as `found`.
+        func due(beside found: [Alert] = []) -> DueAlerts {
+            let targets: [String]? = chosen.members.map { $0 + found.map { $0.labels["member"] } }
+            return DueAlerts(reading, sender: sender, listed: service.listed, targets: targets)
+        }
 
         func title(of names: [String]) -> String {
             let distinct: Set<String> = Set(names)
@@ -61,9 +66,10 @@ extension AdminRoutes {
         let author: String = try silenceText("author", request.queryValue("author") ?? "quorum-exporter")
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: true)
-        let due: DueAlerts = scope.due
+        let found: [Alert] = session.alertmanagers.flatMap(\.alerts)
+        let due: DueAlerts = scope.due(beside: found)
         let firing: FiringAlerts = FiringAlerts(
-            session.alertmanagers.flatMap(\.alerts), in: scope.chosen, due: due,
+            found, in: scope.chosen, due: due,
             silences: session.alertmanagers.flatMap { $0.silences ?? [] }, compile: LabelFilter.re2)
         let alerts: [Alert] = firing.chosen
         guard !alerts.isEmpty else {
@@ -124,7 +130,7 @@ extension AdminRoutes {
     private func unsilence(_ request: WebRequest) async throws -> SilenceOutcomeDocument {
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: false)
-        let due: DueAlerts = scope.due
+        let due: DueAlerts = scope.due()
         var released: [String] = []
         var kept: [Silence] = []
         await session.change(scope.service.board) { _, existing in
@@ -192,7 +198,9 @@ extension AdminRoutes {
     }
 
     private func session(_ scope: Scope, readsAlerts: Bool) async throws -> SilenceSession {
-        let session: SilenceSession = await SilenceSession(scope.service.alerts.settings, readsAlerts: readsAlerts)
+        // An alert about the scope's probers or findings can name the member that reports it.
+        let members: [String]? = scope.chosen.members.map { $0 + scope.reading.view.rows.map { $1.name } }
+        let session: SilenceSession = await SilenceSession(scope.service.alerts.settings, readsAlerts: readsAlerts, about: members)
         guard !session.hasFailedEverywhere else { throw HTTPError(503, "unavailable", session.errors.joined(separator: "; ")) }
         return session
     }

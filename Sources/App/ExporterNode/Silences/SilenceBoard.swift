@@ -37,9 +37,9 @@ actor SilenceBoard {
         let read: [(url: String, silences: [Silence])] = zip(urls, listings).compactMap { url, silences in silences.map { (url, $0) } }
         var summary: SilenceSummary = SilenceSummary()
         if read.contains(where: { !$0.silences.isEmpty }) {
-            summary = SilenceSummary(
-                read, due: DueAlerts(reader.reading(of: view), sender: sender, listed: listed), compile: LabelFilter.re2,
-                title: reader.titles(of: view.targetSet).title(of:))
+            let targets: [String]? = SilenceSummary.targets(of: read.flatMap(\.silences))
+            let due: DueAlerts = DueAlerts(reader.reading(of: view), sender: sender, listed: listed, targets: targets)
+            summary = SilenceSummary(read, due: due, compile: LabelFilter.re2, title: reader.titles(of: view.targetSet).title(of:))
         }
         latest.withLock { $0 = summary }
         matched = (view.targetSet.revision, .now)

@@ -33,11 +33,12 @@ struct SilenceSession {
     private static let alertsTimeout: Duration = .seconds(30)
     private static let gossipTimeout: Duration = .seconds(3)
 
-    init(_ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async {
+    /// - Parameter members: as for `AlertmanagerClient.quorumAlerts`.
+    init(_ settings: NodeConfiguration.Alerts, readsAlerts: Bool, about members: [String]?) async {
         let clients: [AlertmanagerClient] = settings.alertmanagers.map {
             AlertmanagerClient(url: $0, settings: settings, timeout: Self.timeout)
         }
-        alertmanagers = await clients.each { await Self.survey($0, settings, readsAlerts: readsAlerts) }
+        alertmanagers = await clients.each { await Self.survey($0, settings, readsAlerts: readsAlerts, about: members) }
     }
 
     var errors: [String] { alertmanagers.compactMap { one in one.error.map { "\(one.url): \($0)" } } }
@@ -70,15 +71,16 @@ struct SilenceSession {
         }
     }
 
-    private static func survey(_ client: AlertmanagerClient, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager
-    {
+    private static func survey(
+        _ client: AlertmanagerClient, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool, about members: [String]?
+    ) async -> Alertmanager {
         var one: Alertmanager = Alertmanager(client: client)
         do throws(AlertmanagerClient.Failure) {
             let silences: [Silence] = try await one.client.silences()
             one.millisecondsAhead = one.client.date.map { $0.milliseconds - SystemClock.wall().milliseconds } ?? 0
             if readsAlerts {
                 var slowClient: AlertmanagerClient = AlertmanagerClient(url: client.url, settings: settings, timeout: alertsTimeout)
-                one.alerts = try await slowClient.quorumAlerts()
+                one.alerts = try await slowClient.quorumAlerts(about: members)
             }
             one.silences = silences
         } catch {

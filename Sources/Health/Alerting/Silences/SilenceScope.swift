@@ -32,6 +32,9 @@ public struct SilenceScope: Sendable {
         self.alertName = alertName
     }
 
+    /// The values that the label `member` can have in the scope's alerts about targets. Nil if it can have any.
+    public var members: [String]? { alertName == nil ? names + pagedNames : nil }
+
     func includes(_ subject: Alert.Subject) -> Bool {
         if let alertName { return subject.name == alertName }
         if subject.name == FindingRow.sharedAlert {

@@ -60,6 +60,16 @@ public struct SilenceSummary: Sendable {
         }
     }
 
+    /// The names of the targets whose `QuorumServerDown` the silences may cover. Nil if they may cover any.
+    public static func targets(of silences: [Silence]) -> [String]? {
+        var names: [String] = []
+        for silence in silences where silence.alertName == nil || silence.alertName == Alert.Name.serverDown.rawValue {
+            guard let members = silence.members else { return nil }
+            names += members
+        }
+        return names
+    }
+
     /// The silences that cover some target or member for which `isIncluded` is true. The result also has the silences about the cluster as
     /// a whole.
     public func documents(about isIncluded: (String) -> Bool) -> [SilenceDocument] {
