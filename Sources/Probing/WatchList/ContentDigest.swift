@@ -33,15 +33,14 @@ struct ContentDigest {
     }
 
     private mutating func add(_ text: String) {
-        begin(kind: 4, count: text.utf8.count)
+        let bytes: Span<UInt8> = text.utf8.span
         var word: UInt64 = 0
-        var count: Int = 0
-        for byte in text.utf8 {
-            word = word &<< 8 | UInt64(byte)
-            count += 1
-            if count & 7 == 0 { sum.add(word) }
+        begin(kind: 4, count: bytes.count)
+        for position in bytes.indices {
+            word = word &<< 8 | UInt64(bytes[position])
+            if position & 7 == 7 { sum.add(word) }
         }
-        if count & 7 != 0 { sum.add(word) }
+        if bytes.count & 7 != 0 { sum.add(word) }
     }
 
     private mutating func begin(kind: UInt64, count: Int) { sum.add(kind << 56 | UInt64(count)) }

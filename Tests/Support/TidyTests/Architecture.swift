@@ -3,7 +3,7 @@ enum Architecture {
     /// No clock, no randomness, no disk, no network, no log: values in, values out.
     static let pure: Set = [
         "RaftCore", "ClusterHealth", "Alerting", "ProbeScheduling", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments",
-        "Diagnostics", "Findings",
+        "Diagnostics", "Findings", "CSHA256",
     ]
 
     /// Who may write log lines.
@@ -16,7 +16,7 @@ enum Architecture {
         "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
         "CEpoll": ["EventLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
         "CRE2": ["RegularExpressions"], "CNghttp2": ["ProbeHTTP"], "CRequestParser": ["MetricsServer"], "CSockets": ["Streams"],
-        "CSQLite": ["SQLite"], "SQLite": ["LogStorage", "EventRecord"], "CYaml": ["DocumentFiles"],
+        "CSQLite": ["SQLite"], "SQLite": ["LogStorage", "EventRecord"], "CYaml": ["DocumentFiles"], "CSHA256": ["ClusterHealth"],
         "Protobuf": ["WireFormat", "ProbeKinds"],
         "CommandParsing": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
         "CTLS": ["TLS"], "TLS": ["Streams", "ProbeRuntime", "ClusterTransport", "MetricsServer", "WebSecurity"],

@@ -42,18 +42,15 @@ extension Target {
     /// list can have half a million texts and is hashed on the Raft loop.
     fileprivate func forEachWord(_ add: (UInt64) -> Void) {
         func addText(_ text: String) {
-            add(UInt64(text.utf8.count))
-            var word: UInt64 = 0
-            var shift: UInt64 = 0
-            for byte in text.utf8 {
-                word |= UInt64(byte) &<< shift
-                shift += 8
-                guard shift == 64 else { continue }
+            let bytes: Span<UInt8> = text.utf8.span
+            var start: Int = 0
+            add(UInt64(bytes.count))
+            while start < bytes.count {
+                var word: UInt64 = 0
+                for offset in 0..<min(8, bytes.count - start) { word |= UInt64(bytes[start + offset]) &<< UInt64(8 * offset) }
                 add(word)
-                word = 0
-                shift = 0
+                start += 8
             }
-            if shift > 0 { add(word) }
         }
         addText(name)
         addText(address)
