@@ -30,12 +30,13 @@ package struct TargetAudit {
     /// - Parameter unread: the targets whose labels this node has not already checked while reading a file or an import.
     package func findings(unread: [Target] = []) -> [Finding?] {
         var checked: TargetModules = TargetModules(modules)
-        var causes: [(name: String, text: String)] = targets.filter(\.hasChecks).flatMap { target in
+        let withChecks: [Target] = targets.filter(\.hasChecks)
+        var causes: [(name: String, text: String)] = withChecks.flatMap { target in
             checked.ignoredChecks(of: target).map { (target.name, $0) }
         }
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
-        var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        var advice: [(name: String, text: String)] = withChecks.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         advice += parentsThatNeverPage + parentsThatPageLate
@@ -96,6 +97,7 @@ package struct TargetAudit {
     }
 
     private var parentsThatNeverPage: [(name: String, text: String)] {
+        guard !targets.allSatisfy(\.isCritical) else { return [] }
         let dependencies: Dependencies = Dependencies(targets)
         return targets.indices.compactMap { position in
             guard let parent = dependencies.parent(of: position).map({ targets[$0] }), !parent.isCritical else { return nil }

@@ -34,7 +34,7 @@ struct GroupProbe {
         if usesModuleFile { readParameters(texts, &notes) } else { readURLParts(texts, &notes) }
         intervalMilliseconds = Self.milliseconds(Self.timingLabels[0], from: TargetSetTiming.range.lowerBound, texts, &notes)
         timeoutMilliseconds = Self.milliseconds(Self.timingLabels[1], from: .milliseconds(10), texts, &notes)
-        for (name, label) in texts.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
+        for (name, label) in texts.lazy.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
             guard !Self.timingLabels.contains(name) else { continue }
             notes.ignore(label.place, "the label \(name.quoted) has no effect; known are \(Self.timingLabels.joined(separator: ", "))")
         }

@@ -23,6 +23,7 @@ struct GroupReader {
         switch root.content {
         case .nothing: self.notes.warn(.start, "the file lists no targets")
         case .list(let groups):
+            targets.reserveCapacity(groups.count)
             for group in groups where self.entriesLeft >= 0 { read(group) }
         case .map(let entries) where entries.contains { $0.key == "targets" }:
             self.notes.refuse(root.place, "the file holds one group instead of a list; allowed: a dash before it, or [ ] around it in JSON")
@@ -133,7 +134,15 @@ struct GroupReader {
 
     /// Whether the address seems to pack several fields for relabelling to split: it has a separator such as `;` before any query.
     private static func hasFields(_ text: String) -> Bool {
-        let head = text.utf8.prefix { $0 != UInt8(ascii: "?") }
-        return head.contains { ";|, ".utf8.contains($0) } || zip(head, head.dropFirst()).contains { $0 == 0x3A && $1 == 0x5F }
+        let bytes: Span<UInt8> = text.utf8.span
+        for position in bytes.indices {
+            switch bytes[position] {
+            case UInt8(ascii: "?"): return false
+            case UInt8(ascii: ";"), UInt8(ascii: "|"), UInt8(ascii: ","), UInt8(ascii: " "): return true
+            case UInt8(ascii: "_") where position > 0 && bytes[position - 1] == UInt8(ascii: ":"): return true
+            default: continue
+            }
+        }
+        return false
     }
 }

@@ -43,9 +43,9 @@ struct GroupSettings {
     /// Returns the labels' values by name. A label with an empty value counts as absent, as in Prometheus.
     private static func texts(_ entries: [DocumentEntry], _ notes: inout FileNotes) -> [String: LabelText] {
         warnOfCommas(in: entries, &notes)
-        var texts: [String: LabelText] = [:]
+        var texts: [String: LabelText] = Dictionary(minimumCapacity: entries.count)
         for entry in entries {
-            let check: Target.Check? = Target.Check(rawValue: entry.key)
+            let check: Target.Check? = Target.Label(name: entry.key, value: "").check
             switch entry.value.content {
             case .text where check != nil && entry.value.tag == .other:
                 notes.refuse(entry.value.place, "the label \(entry.key) begins with !, which YAML drops; allowed: the value in quotes")
@@ -67,6 +67,7 @@ struct GroupSettings {
     /// Warns about an unquoted comma in a label's value, as in `{a: x,y}`. YAML ends the value at the comma, and reads `y` as a key without
     /// a value.
     private static func warnOfCommas(in entries: [DocumentEntry], _ notes: inout FileNotes) {
+        guard entries.contains(where: { $0.value.text == nil }) else { return }
         for (index, entry) in entries.enumerated() {
             let next: Range<Int> = index + 1..<entries.count
             guard let text = entry.value.text else { continue }
@@ -86,7 +87,10 @@ struct GroupSettings {
     }
 
     private mutating func readLabels(_ texts: [String: LabelText], _ notes: inout FileNotes) {
-        let kept = texts.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
+        var kept: [(key: String, value: LabelText)] = Array(texts)
+        kept.removeAll { $0.key.hasPrefix("__") }
+        kept.sort { $0.key < $1.key }
+        labels.reserveCapacity(kept.count)
         if kept.count > PublishedLabels.maximumCount, let place = kept.first?.value.place {
             notes.refuse(place, "the group has \(kept.count) labels; allowed: at most \(PublishedLabels.maximumCount)")
             return
@@ -99,17 +103,18 @@ struct GroupSettings {
                         + "metrics, \(PublishedLabels.maximumValueBytes) for the value")
                 continue
             }
-            if Target.Label.plainName(written) != written {
+            if name != written, Target.Label.plainName(written) != written {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)
+            labels.append(label)
+            guard SettingLabel.mayConcern(label) else { continue }
             if let error = SettingLabel.error(in: label, patterns: notes.patterns) {
                 notes.refuse(value.place, error)
             } else if let complaint = SettingLabel.complaint(about: label) {
                 notes.ignore(value.place, complaint)
             }
             if let advice = SettingLabel.advice(about: label) { notes.warn(value.place, advice) }
-            labels.append(label)
         }
         labels.sort { $0.name < $1.name }
     }

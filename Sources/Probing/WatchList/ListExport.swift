@@ -1,5 +1,5 @@
+import Addresses
 public import ClusterHealth
-import Diagnostics
 
 /// A target file that reads back as the given targets.
 ///
@@ -22,7 +22,7 @@ public struct ListExport: Sendable {
     ///   - former: the file that the export replaces.
     public init(_ targets: [Target], modules: ListModules, replacing former: ReplacedFile = ReplacedFile()) {
         // The key is bytes, because `String` equates canonically equivalent texts, whose digests differ.
-        var positions: [[[UInt8]]: Int] = [:]
+        var positions: [[UInt8]: Int] = Dictionary(minimumCapacity: targets.count)
         for target in TargetList(targets).targets {
             let spelling: TargetSpelling =
                 former.entriesWithFragment[target.name].flatMap { TargetSpelling(of: target, writtenAs: $0, modules: modules) }
@@ -31,18 +31,19 @@ public struct ListExport: Sendable {
             let labels: [Target.Label] = spelling.labels.map {
                 Target.Label(name: $0.name, value: former.value(behind: $0, of: spelling.text) ?? $0.value)
             }
-            let key: [[UInt8]] = labels.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
-            if positions[key] == nil {
+            let key: [UInt8] = Self.key(of: labels)
+            if let position = positions[key] {
+                groups[position].targets.append(spelling.text)
+            } else {
                 positions[key] = groups.count
-                groups.append((labels, []))
+                groups.append((labels, [spelling.text]))
             }
-            groups[positions[key] ?? 0].targets.append(spelling.text)
         }
         let all: [Target.Label] = groups.flatMap(\.labels)
         lostLabel = former.firstLoss(among: all)?.name
         // A masked name works as well as the full one.
         let names: [String] = ["member", Dependencies.label]
-        maskedLabels = Set(all.filter { $0.check == nil && $0.value.contains(Redaction.mask) }.map(\.name)).subtracting(names).sorted()
+        maskedLabels = Set(all.filter { MaskedName.hasMask($0.value) && $0.check == nil }.map(\.name)).subtracting(names).sorted()
     }
 
     /// The file as YAML. A user can append a group to the text, so an empty list is written as a group without targets.
@@ -52,7 +53,14 @@ public struct ListExport: Sendable {
         return groups.reduce(into: header) { text, group in
             let targets: [String] = group.targets.map(Self.quoted)
             text += "- targets:" + (targets.count == 1 ? " [\(targets[0])]" : targets.map { "\n    - " + $0 }.joined())
-            text += "\n  labels: {\(group.labels.map { "\(Self.word($0.name)): \(Self.word($0.value))" }.joined(separator: ", "))}\n"
+            text += "\n  labels: {"
+            for (index, label) in group.labels.enumerated() {
+                if index > 0 { text += ", " }
+                text += Self.word(label.name)
+                text += ": "
+                text += Self.word(label.value)
+            }
+            text += "}\n"
         }
     }
 
@@ -64,16 +72,31 @@ public struct ListExport: Sendable {
         return "[\(lines.joined(separator: ","))\n]\n"
     }
 
+    /// The labels' texts, each followed by a byte that UTF-8 does not use.
+    private static func key(of labels: [Target.Label]) -> [UInt8] {
+        var key: [UInt8] = []
+        key.reserveCapacity(labels.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count + 2 })
+        for label in labels {
+            key += label.name.utf8
+            key.append(0xFF)
+            key += label.value.utf8
+            key.append(0xFF)
+        }
+        return key
+    }
+
     /// Quotes the text, unless every YAML parser would read it as a string without quotes.
     private static func word(_ text: String) -> String {
         func isLetter(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte | 0x20) || byte == UInt8(ascii: "_") }
-        let isPlain: Bool =
-            text.utf8.first.map(isLetter) == true && text.utf8.allSatisfy { isLetter($0) || "0123456789-.".utf8.contains($0) }
-        return isPlain && !["null", "true", "false", "yes", "no", "on", "off", "y", "n"].contains(text.lowercased()) ? text : quoted(text)
+        func isInWord(_ byte: UInt8) -> Bool { isLetter(byte) || byte.isDigit || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".") }
+        guard text.utf8.first.map(isLetter) == true, text.utf8.allSatisfy(isInWord) else { return quoted(text) }
+        let keywords: [String] = ["null", "true", "false", "yes", "no", "on", "off", "y", "n"]
+        return text.utf8.count <= "false".utf8.count && keywords.contains(text.lowercased()) ? quoted(text) : text
     }
 
     /// Quotes a string for YAML and JSON. It escapes what these formats forbid or read as a line break, and what a terminal would act on.
     private static func quoted(_ text: String) -> String {
+        guard text.utf8.contains(where: { $0 < 0x20 || $0 >= 0x7F || $0 == 0x22 || $0 == 0x5C }) else { return "\"" + text + "\"" }
         var result: String = "\""
         for scalar in text.unicodeScalars {
             switch scalar.value {

@@ -48,6 +48,7 @@ struct ListMerger {
             content.add(file: root, defaultModule: context.defaultModule)
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
+            if known.isEmpty { known.reserveCapacity(reader.targets.count) }
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
             if !reader.targets.isEmpty, reader.targets.allSatisfy(\.isExample) {
                 templates.append(path)

@@ -10,6 +10,8 @@ public enum PublishedLabels {
     ///
     /// - Parameter written: the labels' names as written, ascending and without duplicates.
     public static func names(for written: [String]) -> [String] {
+        let isRenamed: (String) -> Bool = { Target.Label.plainName($0) != $0 || Target.Label.reservedNames.contains($0) }
+        guard written.contains(where: isRenamed) else { return written }
         var taken = Set(written)
         return written.map { original in
             var name = Target.Label.plainName(original)

@@ -48,7 +48,7 @@ public struct ReplacedFile: Sendable {
     ///
     /// - Parameter entry: the target's entry under `targets`. It decides between values whose checksums collide.
     func value(behind label: Target.Label, of entry: String) -> String? {
-        guard label.check == nil, label.value.contains(Redaction.mask) else { return nil }
+        guard !secrets.isEmpty, MaskedName.hasMask(label.value), label.check == nil else { return nil }
         // A generated name must not become a written `member`, because its path would then be published.
         let all: [Written] = secrets[Redaction.address(label.value)]?.filter { $0.isMember == (label.name == "member") } ?? []
         guard let first = all.first else { return nil }
@@ -57,11 +57,12 @@ public struct ReplacedFile: Sendable {
 
     /// The first of the exported labels that has a mask where the file has a secret which the export lacks.
     func firstLoss(among labels: [Target.Label]) -> Target.Label? {
+        guard hasUnreadSecret || !secrets.isEmpty else { return nil }
         let kept: Set<String> = Set(labels.map(\.value))
         let lost: Set<String> = Set(secrets.values.joined().map(\.value)).subtracting(kept)
         let outlines: Set<String> = Set(lost.compactMap(MaskedName.outline))
         return labels.first { label in
-            guard label.check == nil, label.value.contains(Redaction.mask) else { return false }
+            guard MaskedName.hasMask(label.value), label.check == nil else { return false }
             return hasUnreadSecret || MaskedName.outline(of: label.value).map(outlines.contains) == true
         }
     }

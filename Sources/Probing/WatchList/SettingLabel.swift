@@ -11,6 +11,13 @@ public enum SettingLabel {
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
         + [Dependencies.label, OwnHolds.label, Target.unmaskedName.name] + Target.Check.allCases.map(\.rawValue)).sorted()
 
+    /// Whether the label is a setting, or may be a mistyped one. Most labels are neither, and this quick test saves all others for them.
+    static func mayConcern(_ label: Target.Label) -> Bool {
+        let name: Span<UInt8> = label.name.utf8.span
+        for position in 0..<min(3, name.count) where name[position] | 0x20 == UInt8(ascii: "q") { return true }
+        return false
+    }
+
     /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
     /// target without its check would look healthy.
     ///
@@ -51,12 +58,13 @@ public enum SettingLabel {
     /// Whether the text has typical syntax of a regular expression. A `|` after a space does not count, because of page titles such as
     /// `Home | Shop`.
     private static func looksLikeRegularExpression(_ text: String) -> Bool {
+        guard text.utf8.contains(where: #"^|(.\["#.utf8.contains) else { return false }
         let signs: [String] = ["(?", ".*", ".+", #"\d"#, #"\s"#, #"\w"#, #"\b"#, #"\."#, "[0-9", "[a-z", "[A-Z"]
         return text.hasPrefix("^") || (text.contains("|") && !text.contains(" |")) || signs.contains { text.contains($0) }
     }
 
     private static func unknownSetting(_ label: Target.Label) -> String? {
-        guard !names.contains(label.name) else { return nil }
+        guard mayConcern(label), !names.contains(label.name) else { return nil }
         let hint: String? = meant(by: label).map { "did you mean \($0)?" }
         guard label.isSetting || hint != nil else { return nil }
         return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
@@ -77,8 +85,8 @@ public enum SettingLabel {
 
     private static func meant(by label: Target.Label) -> String? {
         guard label.isSetting else {
-            // The typo may be in the prefix `quorum_`. Looking for a `q` first saves computing the edit distance for most labels.
-            guard label.name.utf8.prefix(3).contains(where: { $0 | 0x20 == UInt8(ascii: "q") }) else { return nil }
+            // The typo may be in the prefix `quorum_`.
+            guard mayConcern(label) else { return nil }
             return names.first { NearestName.edits(from: label.name.lowercased(), to: $0) <= 2 }
         }
         let word: String = label.name.dropFirst(prefix.count).lowercased()

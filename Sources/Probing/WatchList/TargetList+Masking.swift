@@ -30,9 +30,12 @@ extension TargetList {
         let names: [String: String] = maskedNames(name)
         var masked: [Target] = targets
         var hasSecret: Bool = !names.isEmpty
-        for (position, target) in targets.enumerated() {
-            if !names.isEmpty, let name = names[target.name] { masked[position].name = name }
-            for (index, label) in target.labels.enumerated() where label.check == nil && Redaction.address(label.value) != label.value {
+        for position in targets.indices {
+            let labels: [Target.Label] = targets[position].labels
+            if !names.isEmpty, let name = names[targets[position].name] { masked[position].name = name }
+            for index in labels.indices where Redaction.address(labels[index].value) != labels[index].value && labels[index].check == nil {
+                let target: Target = targets[position]
+                let label: Target.Label = labels[index]
                 // Look a label's value up among the names first, so that `quorum_depends_on` still names the parent.
                 let isUnmaskedName: Bool = names[label.value] == nil && contains(label.value)
                 guard !isUnmaskedName, let value = names[label.value] ?? MaskedName(label.value, rule: rule(target, label))?.text() else {

@@ -1,3 +1,4 @@
+import Addresses
 import ClusterHealth
 import Diagnostics
 import DocumentFiles
@@ -16,17 +17,25 @@ struct TargetSpelling {
     init(of stored: Target, modules: ListModules) {
         var target: Target = stored
         // A name that is only the masked address needs no label `member`, because the reader masks the address again.
-        let rules: [Redaction.Rule] = stored.labels.contains(Target.unmaskedName) ? [] : [.address, .former]
+        let mayBeGenerated: Bool = MaskedName.hasMask(stored.name) && !stored.labels.contains(Target.unmaskedName)
+        let rules: [Redaction.Rule] = mayBeGenerated ? [.address, .former] : []
         if rules.contains(where: { MaskedName(stored.address, rule: $0)?.text() == stored.name }) { target.name = stored.address }
         let isBuiltIn: Bool = target.hasBuiltInModule
         let context: ListContext = ListContext(modules: isBuiltIn ? modules : .allInFile, defaultModule: nil)
         let module: String = (isBuiltIn && !modules.isBuiltIn(target.probedModule) ? Target.builtInPrefix : "") + target.probedModule
         let common: [Target.Label] = Self.labels(of: target)
         let selectors: [[Target.Label]] = Self.selectors(module, beside: common, context)
-        let all: [TargetSpelling] = Self.addresses(of: target).flatMap { address in
+        func spellings(_ address: Address) -> [TargetSpelling] {
             selectors.map { TargetSpelling(text: address.text, labels: $0 + address.labels + common) }
         }
-        if let exact = all.first(where: { $0.read(context)?.withoutUnmaskedName == target.withoutUnmaskedName }) {
+        let wanted: Target = target.withoutUnmaskedName
+        func fits(_ spelling: TargetSpelling) -> Bool { spelling.read(context)?.withoutUnmaskedName == wanted }
+        if let exact = spellings(Self.likeliestAddress(of: target)).first(where: fits) {
+            self = exact
+            return
+        }
+        let all: [TargetSpelling] = Self.addresses(of: target).flatMap(spellings)
+        if let exact = all.first(where: fits) {
             self = exact
         } else {
             self = all.first { $0.read(context)?.address == target.address && $0.read(context)?.name == target.name } ?? all[all.count - 1]
@@ -54,6 +63,20 @@ struct TargetSpelling {
             return [[Target.Label(name: "module", value: module)], parameter]
         }
         return context.modules.hasFile || BuiltInModule(named: own.value) != nil ? [[], parameter] : [parameter]
+    }
+
+    /// The first of `addresses` that can fit. A name that is not the address's host, such as `shop` for `https://www.example/`, needs the
+    /// label `member`. A name with a port, an escape or an international host is left to the parser.
+    private static func likeliestAddress(of target: Target) -> Address {
+        func host(_ bytes: some Collection<UInt8>) -> [UInt8] {
+            bytes.prefix { $0 != .colon && $0 != .slash && $0 != .questionMark && $0 != .numberSign }.map { $0 | 0x20 }
+        }
+        let isSimple: Bool = target.name.utf8.allSatisfy { $0 < 0x80 && $0 != .colon && $0 != .percent && $0 != UInt8(ascii: "@") }
+        let hasScheme: Bool = target.module.isEmpty && target.probe == .http
+        let address: Substring.UTF8View = target.address[...].utf8
+        let rest: Substring.UTF8View = hasScheme ? address.drop { $0 != .slash }.dropFirst(2) : address
+        let needsMember: Bool = isSimple && !target.name.hasPrefix("[") && host(target.name.utf8) != host(rest)
+        return needsMember ? (target.address, [Target.Label(name: "member", value: target.name)]) : (target.name, [])
     }
 
     private static func addresses(of target: Target) -> [Address] {
@@ -95,8 +118,9 @@ struct TargetSpelling {
     /// The target that this spelling gives when it is read; nil if a file with this spelling would be refused.
     private func read(_ context: ListContext) -> Target? {
         var notes: FileNotes = FileNotes(path: "")
-        let texts: [String: LabelText] = labels.reduce(into: [:]) { $0[$1.name] = LabelText(text: $1.value, place: .start) }
-        let settings: GroupSettings = GroupSettings(texts: texts.filter { !$0.value.text.isEmpty }, context, notes: &notes)
+        var texts: [String: LabelText] = Dictionary(minimumCapacity: labels.count)
+        for label in labels { texts[label.name] = label.value.isEmpty ? nil : LabelText(text: label.value, place: .start) }
+        let settings: GroupSettings = GroupSettings(texts: texts, context, notes: &notes)
         guard notes.errors.isEmpty, case .success(let target) = Result(catching: { try settings.target(text) }) else { return nil }
         return target
     }

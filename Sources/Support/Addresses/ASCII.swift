@@ -12,7 +12,7 @@ extension UInt8 {
     public var isLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self | 0x20) }
     public var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
     /// Whether the byte is printable ASCII other than a space.
-    public var isVisible: Bool { (33...126).contains(self) }
+    @inlinable public var isVisible: Bool { (33...126).contains(self) }
     public var isWhitespace: Bool { self == .space || self == UInt8(ascii: "\t") || self == .carriageReturn || self == .lineFeed }
 }
 
@@ -42,7 +42,7 @@ extension ArraySlice<UInt8> {
         return plain
     }
 
-    public func percentEncoded(keeping isPlain: (UInt8) -> Bool) -> String {
+    @inlinable public func percentEncoded(keeping isPlain: (UInt8) -> Bool) -> String {
         guard !allSatisfy(isPlain) else { return text }
         let digits: [UInt8] = Array("0123456789ABCDEF".utf8)
         return flatMap { isPlain($0) ? [$0] : [.percent, digits[Int($0 >> 4)], digits[Int($0 & 15)]] }[...].text

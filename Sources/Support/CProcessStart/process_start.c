@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -30,10 +31,17 @@ static void return_large_buffers(void) {
     if (getenv("MALLOC_ARENA_MAX") == NULL) mallopt(M_ARENA_MAX, cpus < 2 ? 2 : cpus > 8 ? 8 : (int)cpus);
 }
 
+/// The arena of a further thread grows by one page for each system call, and the main arena in large steps. A command that reads a long
+/// list works on a further thread, and has no other with which it would compete for the arena.
+static void use_main_arena(const char *command) {
+    if (strcmp(command, "check-config") == 0 || strcmp(command, "watch") == 0) mallopt(M_ARENA_MAX, 1);
+}
+
 /// Runs before main, and before any library of this program opens a file. The C library hands over the arguments.
 __attribute__((constructor(101))) static void process_started(int count, char **values) {
     hold_standard_descriptors();
     return_large_buffers();
+    if (count > 1) use_main_arena(values[1]);
     argument_count = count;
     arguments = values;
 }

@@ -5,6 +5,7 @@ struct InvisibleSpace: Equatable, Sendable, CustomStringConvertible {
 
     /// The first invisible space of each line that has one, by the line's number.
     static func byLine(in bytes: [UInt8]) -> [UInt32: InvisibleSpace] {
+        guard bytes.reduce(0, |) >= 0x80 else { return [:] }
         var found: [UInt32: InvisibleSpace] = [:]
         var line: UInt32 = 1
         for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {

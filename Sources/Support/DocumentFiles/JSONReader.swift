@@ -96,7 +96,7 @@ public struct JSONReader {
             position += 1
             return false
         }
-        let closing = Character(Unicode.Scalar(end))
+        var closing: Character { Character(Unicode.Scalar(end)) }
         guard let byte else { throw problem("the file ends before the closing \(closing). Is it still being written?") }
         guard byte == UInt8(ascii: ",") else { throw problem("a comma or \(closing) is missing here") }
         let comma = place
@@ -125,6 +125,8 @@ public struct JSONReader {
         position += 1
         let start = position
         var unescaped: [UInt8]?
+        // Most texts are plain ASCII, which needs none of the cases below.
+        position = bytes[start...].firstIndex { $0 < 0x20 || $0 >= 0x80 || $0 == 0x22 || $0 == 0x5C } ?? bytes.count
         while position < bytes.count {
             let byte = bytes[position]
             switch byte {

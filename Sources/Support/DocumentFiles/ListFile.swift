@@ -86,14 +86,16 @@ public enum ListFile {
 
     /// Checks that a file's content is UTF-8 text, and drops a byte-order mark. No text has a zero byte, but UTF-16 has many.
     public static func decoded(_ bytes: [UInt8]) throws(ListProblem) -> [UInt8] {
-        if !bytes.contains(0), let text = String(bytes: bytes, encoding: .utf8) { return Array(text.utf8) }
+        let isText: Bool = bytes.reduce(UInt8.max, min) > 0
+        if isText, bytes.reduce(0, |) < 0x80 { return bytes }
+        if isText, let text = String(bytes: bytes, encoding: .utf8) { return Array(text.utf8) }
         var line: UInt32 = 1
         var column: UInt32 = 1
         _ = transcode(bytes.lazy.prefix { $0 != 0 }.makeIterator(), from: UTF8.self, to: UTF32.self, stoppingOnError: true) { scalar in
             line += scalar == 0x0A ? 1 : 0
             column = scalar == 0x0A ? 1 : column + (scalar == 0xFEFF ? 0 : 1)
         }
-        let found: String = bytes.contains(0) ? "is no text, as in a damaged file or in UTF-16" : "is a character that is not UTF-8"
+        let found: String = !isText ? "is no text, as in a damaged file or in UTF-16" : "is a character that is not UTF-8"
         throw ListProblem(place: TextPlace(line: line, column: column), text: found + "; save the file as UTF-8")
     }
 }

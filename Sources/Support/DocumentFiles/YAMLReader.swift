@@ -12,6 +12,8 @@ import FoundationEssentials
     private var budget: DocumentBudget
     private var anchors: [String: Anchor] = [:]
 
+    private static let usualLabels: Int = 16
+
     private struct Anchor {
         let node: DocumentNode
         /// The number of values in the anchored node.
@@ -131,6 +133,8 @@ import FoundationEssentials
         var entries: [DocumentEntry] = []
         var merged: [DocumentEntry] = []
         var names: Set<String> = []
+        // A group's labels are the largest map of a target list, and growing the set for them costs as much as parsing them.
+        if depth > 2 { names.reserveCapacity(Self.usualLabels) }
         while true {
             let event = try next()
             if case .end = event { break }

@@ -73,7 +73,7 @@ public struct MaskedName: Sendable {
     private func end(bits: Int) -> String { (checksum.map { "#" + String($0 >> UInt64(64 - bits), radix: 16) } ?? "") + suffix }
 
     /// Like `contains(Redaction.mask)`, which is much slower because it compares characters.
-    private static func hasMask(_ text: String) -> Bool {
+    public static func hasMask(_ text: String) -> Bool {
         let letter: UInt8? = Redaction.mask.utf8.first
         let length: Int = Redaction.mask.utf8.count
         var run: Int = 0

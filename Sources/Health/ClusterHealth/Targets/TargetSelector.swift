@@ -51,7 +51,9 @@ extension Target.Label {
 
     /// The label name with `_` in place of each character that older versions of Prometheus do not allow.
     public static func plainName(_ name: String) -> String {
-        let isPlain = name.utf8.allSatisfy(isNameByte) && !(0x30...0x39).contains(name.utf8.first ?? 0x30)
+        let bytes: Span<UInt8> = name.utf8.span
+        var isPlain: Bool = !bytes.isEmpty && !(0x30...0x39).contains(bytes[0])
+        for position in bytes.indices where !isNameByte(bytes[position]) { isPlain = false }
         guard !isPlain else { return name }
         let plain = String(name.unicodeScalars.map { $0.isASCII && isNameByte(UInt8($0.value)) ? Character($0) : "_" })
         return (0x30...0x39).contains(plain.utf8.first ?? 0x30) ? "_" + plain : plain
