@@ -17,6 +17,7 @@ extension NodeParts {
             WaitingService(driver: driver, logger: logger),
             driver.events.map { LostStoreService(driver: driver, inbox: $0) },
             sampling(),
+            MemoryService(),
             try ports.webServer(),
             try ports.adminServer(),
             reload,
