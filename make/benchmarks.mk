@@ -30,9 +30,9 @@ bench-long-list: $(PROGRAM_READY)
 	@$(call require,python3)
 	python3 -B Tests/Consensus/Acceptance/bench_long_list.py $(PROGRAM)
 
-## times each command and route, with and without a large outage
+## compares the commands and routes with their peers, and times them with and without a large outage
 bench-interfaces: servers $(PROGRAM_READY)
-	@$(call require,python3 curl)
+	@$(call require,python3 curl jq)
 	python3 -B Tests/App/Acceptance/bench_interfaces.py $(PROGRAM) $(BENCH_INTERFACES_OPTIONS)
 
 ## measures a cluster across sites, beside etcd
