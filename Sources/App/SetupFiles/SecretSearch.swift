@@ -1,3 +1,4 @@
+import ClusterHealth
 import Diagnostics
 import DocumentFiles
 
@@ -33,6 +34,7 @@ enum SecretSearch {
             for group in document.items {
                 let entries: [YAMLValue] = (group["targets"]?.items ?? []).filter { $0.text != group["labels"]?["member"]?.text }
                 found.formUnion(entries.filter { $0.text.map(Redaction.address) != $0.text }.map(\.line))
+                found.formUnion((group["labels"]?.entries ?? []).filter(isSecret(label:)).map(\.value.line))
             }
         }
         return found.isEmpty ? nil : found.sorted()
@@ -48,12 +50,22 @@ enum SecretSearch {
     private static func isSecret(_ entry: YAMLValue.Entry, under parent: String) -> Bool {
         guard let text = (entry.value["values"] ?? entry.value).items.first?.text, !text.isEmpty else { return false }
         if headerKeys.contains(parent) { return Redaction.suggestsSecret(name: entry.key) }
-        if ["body", "send"].contains(entry.key) {
-            // Look for a secret's name followed by a value, as in `{"password": "…"}` and Redis's `AUTH …`.
-            // FTP's `AUTH TLS` only starts TLS.
-            let words: [String] = text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map { String($0) }
-            return zip(words, words.dropFirst()).contains { Redaction.isSecret(name: $0) && $1 != "TLS" }
-        }
+        if ["body", "send"].contains(entry.key) { return hasSecret(body: text) }
         return parent == "basic_auth_users" || ["credentials", "secrets"].contains(entry.key) || Redaction.isSecret(name: entry.key)
+    }
+
+    /// Whether a target's label has headers or a body with a secret.
+    private static func isSecret(label: YAMLValue.Entry) -> Bool {
+        guard let check = Target.Check(rawValue: label.key), check.isSecret, let text = label.value.text else { return false }
+        guard Redaction.check(text) == text else { return true }
+        guard check == .headers else { return hasSecret(body: text) }
+        let names: [String] = text.split(whereSeparator: \.isNewline).map { line in String(line.prefix { $0 != ":" }) }
+        return names.contains(where: Redaction.suggestsSecret(name:))
+    }
+
+    /// Looks for a secret's name followed by a value, as in `{"password": "…"}` and Redis's `AUTH …`. FTP's `AUTH TLS` only starts TLS.
+    private static func hasSecret(body: String) -> Bool {
+        let words: [String] = body.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map { String($0) }
+        return zip(words, words.dropFirst()).contains { Redaction.isSecret(name: $0) && $1 != "TLS" }
     }
 }

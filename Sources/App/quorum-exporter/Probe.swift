@@ -127,7 +127,7 @@ struct Probe: AsyncParsableCommand {
             }
         }
         let labels: [Target.Label] = values.map { Target.Label(name: $0, value: $1) }.sorted { $0.name < $1.name }
-        if let error = labels.compactMap({ SettingLabel.error(in: $0) }).first { throw ValidationError(error) }
+        if let error = labels.compactMap({ SettingLabel.error(in: $0, among: labels) }).first { throw ValidationError(error) }
         return labels
     }
 

@@ -40,8 +40,11 @@ public struct StateRow: Equatable, Sendable {
     /// The format of a store whose log or snapshot needs `FeatureLevel.checks`.
     public static let formatWithChecks: UInt32 = 7
 
+    /// The format of a store whose log or snapshot needs `FeatureLevel.requests`.
+    public static let formatWithRequests: UInt32 = 8
+
     /// The newest format that this program reads.
-    public static let latestFormat = formatWithChecks
+    public static let latestFormat = formatWithRequests
 
     /// The first format, which had no snapshots. Such a store is upgraded to the current format when it is opened.
     public static let formatWithoutSnapshots: UInt32 = 1

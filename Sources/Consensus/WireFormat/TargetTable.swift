@@ -56,6 +56,7 @@ func readTable(_ wire: WireTargetTable, _ field: String) throws(WireFormatError)
     let nameField = field + ".names"
     let addressField = field + ".addresses"
     let labelField = field + ".label_names"
+    let textField = field + ".texts"
     var targets: [Target] = []
     targets.reserveCapacity(wire.names.count)
     var next = 0
@@ -67,13 +68,17 @@ func readTable(_ wire: WireTargetTable, _ field: String) throws(WireFormatError)
         target.module = try text(wire.modules[row], in: wire.texts, field)
         target.hostname = try text(wire.hostnames[row], in: wire.texts, field)
         target.source = try text(wire.sources[row], in: wire.texts, field)
+        let longest: Int = max(target.module.utf8.count, target.hostname.utf8.count, target.source.utf8.count)
+        try checkedCount(longest, textField, limit: WireLimits.textBytes)
         target.intervalMilliseconds = wire.intervalsMilliseconds[row]
         target.timeoutMilliseconds = wire.timeoutsMilliseconds[row]
         target.labels.reserveCapacity(Int(wire.labelCounts[row]))
         for _ in 0..<wire.labelCounts[row] {
             let name = try checkedName(try text(wire.labelNames[next], in: wire.texts, labelField), labelField)
             if let last = target.labels.last, last.name >= name { throw .notAscending(field: labelField, position: next) }
-            target.labels.append(Target.Label(name: name, value: try text(wire.labelValues[next], in: wire.texts, field)))
+            let value: String = try text(wire.labelValues[next], in: wire.texts, field)
+            if value.utf8.count > WireLimits.textBytes { _ = try checkedText(value, textField, limit: WireLimits.valueBytes(of: name)) }
+            target.labels.append(Target.Label(name: name, value: value))
             next += 1
         }
         targets.append(target)
@@ -83,7 +88,7 @@ func readTable(_ wire: WireTargetTable, _ field: String) throws(WireFormatError)
 
 private func checkColumns(_ wire: WireTargetTable, _ field: String) throws(WireFormatError) {
     try checkedCount(wire.names.count, field, limit: TargetList.maximumTargets)
-    try checkedCount(wire.texts.lazy.map(\.utf8.count).max() ?? 0, field + ".texts", limit: WireLimits.textBytes)
+    try checkedCount(wire.texts.lazy.map(\.utf8.count).max() ?? 0, field + ".texts", limit: Target.Check.maximumBytes)
     try checkedCount(Int(wire.labelCounts.max() ?? 0), field + ".label_counts", limit: WireLimits.targetLabels)
     let columns = [
         wire.addresses, wire.modules, wire.hostnames, wire.sources, wire.intervalsMilliseconds, wire.timeoutsMilliseconds, wire.labelCounts,

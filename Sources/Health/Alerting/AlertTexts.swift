@@ -86,8 +86,12 @@ extension AlertSender {
     static func advice(for reason: String, of target: PublishedTarget) -> String {
         if let advice = CauseRow.ofTarget(reason).advice { return advice }
         let causes: [Target.Check] =
-            reason.hasPrefix("status ")
-            ? [.status] : reason == "body mismatch" ? [.body, .forbiddenBody] : reason.contains("JSON") ? [.json] : []
+            switch reason {
+            case _ where reason.hasPrefix("status "): [.status]
+            case "body mismatch": [.body, .forbiddenBody]
+            case "record mismatch", "no record": Target.Check.ofDNS
+            default: reason.contains("JSON") ? [.json] : []
+            }
         let checks: [String] = target.checks.filter { $0.check.map(causes.contains) == true }.map {
             "\($0.name): \($0.value)".plain
         }

@@ -20,7 +20,7 @@ public enum FeatureLevel {
     /// From this level on, operators may add notices.
     public static let notices: UInt32 = probers
 
-    /// From this level on, probers apply the labels of `Target.Check`. Below it, they are ordinary labels.
+    /// From this level on, probers apply labels such as `quorum_status`. Below it, they are ordinary labels.
     public static let checks: UInt32 = 6
 
     /// The level of version 1.5.0. Nodes below it are refused. It must never become `TargetSet.requiredLevel`, which is stored and selects
@@ -40,6 +40,9 @@ public enum FeatureLevel {
     /// From this level on, an import has a further target for each further team or severity, and imports and new pages mask
     /// secrets by their shape. No log entry requires this level.
     public static let presentNames: UInt32 = 13
+
+    /// From this level on, probers know `Target.dnsLookup`, and the checks that shape a request, such as `quorum_headers`.
+    public static let requests: UInt32 = 13
 
     /// The level of this program.
     public static let own: UInt32 = majorityTime
@@ -63,7 +66,7 @@ extension TargetSetCommand {
     }
 
     /// The `FeatureLevel` that all members need before the leader accepts the command. Unlike `requiredLevel`, it is not stored.
-    var awaitedLevel: UInt32 {
+    public var awaitedLevel: UInt32 {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list.awaitedLevel
         case .edit(let edit): edit.list?.awaitedLevel ?? requiredLevel
@@ -90,8 +93,9 @@ extension ClusterHealthView {
     /// The level to which the leader should raise `TargetSet.requiredLevel`, so that labels which targets already have take effect. These
     /// are the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.
     public var dueLevel: UInt32? {
-        [(targetSet.hasWaitingChecks, FeatureLevel.checks), (targetSet.hasWaitingProbers, FeatureLevel.probers)]
-            .first { $0.0 && member(below: $0.1) == nil }?.1
+        let ofChecks: [UInt32] = [targetSet.levelOfChecks, min(targetSet.levelOfChecks, FeatureLevel.checks)]
+        let wanted: [UInt32] = ofChecks + (targetSet.hasWaitingProbers ? [FeatureLevel.probers] : [])
+        return wanted.first { $0 > targetSet.requiredLevel && member(below: $0) == nil }
     }
 
     /// The refusal for a command that some member's program would not understand. Nil if all members would understand it.

@@ -73,8 +73,10 @@ extension DueAlert {
             Target.Label(name: "address", value: page.address), Target.Label(name: "reason", value: outage.reason),
             Target.Label(name: "since", value: Self.label(page.since)), Target.Label(name: "incident", value: Self.label(outage.incident)),
         ]
+        // A page that version 2.0 has opened may have an imported header as a label.
+        let listed: [Target.Label] = page.subject.labels.filter { $0.check?.isSecret != true }
         self.init(
-            name: Self.serverDown, severity: page.subject.labels.severity, member: page.subject.name, own: own, listed: page.subject.labels,
+            name: Self.serverDown, severity: page.subject.labels.severity, member: page.subject.name, own: own, listed: listed,
             title: title, cause: cause, summary: Self.summary(title, at: target.address, cause: cause))
     }
 

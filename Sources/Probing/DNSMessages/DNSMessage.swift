@@ -36,7 +36,10 @@ public struct DNSMessage: Sendable {
         self.bytes = bytes
     }
 
-    public var isTruncated: Bool { bytes[2] & 0x02 != 0 }
+    public var isTruncated: Bool { Self.isTruncated(bytes) }
+
+    /// Whether the header says that the message is truncated. The rest of such a message may be malformed.
+    public static func isTruncated(_ bytes: [UInt8]) -> Bool { bytes.count > 2 && bytes[2] & 0x02 != 0 }
 
     /// Whether the server has neither authority for the name nor recursion, so that an empty response says nothing.
     public var isLame: Bool { bytes[2] & 0x04 == 0 && bytes[3] & 0x80 == 0 }
@@ -63,11 +66,17 @@ public struct DNSMessage: Sendable {
             return "\n;; OPT PSEUDOSECTION:\n; EDNS: version \(version); flags:\(flags); udp: \(record.recordClass.number)"
         }
         let start = "\(name)\t\(record.ttlSeconds)\t"
-        guard let fields = record.type.fields else {
+        guard record.type.hasValues else {
             // Use the generic form for unknown record types. Source: RFC 3597, §5.
             return start + "CLASS\(record.recordClass.number)\tTYPE\(record.type.number)\t\\# \(record.data.count) \(record.data.hex)"
         }
+        return data(of: record).map { start + "\(record.recordClass)\t\(record.type)\t" + $0 }
+    }
+
+    /// The record's data as in a zone file, such as `10 mail.shop.test.` Nil if the data is malformed, or if its type has no known fields.
+    public func data(of record: Record) -> String? {
+        guard let fields = record.type.fields else { return nil }
         var reader = FieldReader(message: bytes, rest: record.data)
-        return reader.text(ofAll: fields).map { start + "\(record.recordClass)\t\(record.type)\t" + $0 }
+        return reader.text(ofAll: fields)
     }
 }

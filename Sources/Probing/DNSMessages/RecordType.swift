@@ -3,6 +3,7 @@ public struct RecordType: Equatable, Sendable, CustomStringConvertible {
     public let number: UInt16
 
     public static let a = RecordType(1)
+    public static let ns = RecordType(2)
     public static let soa = RecordType(6)
     public static let aaaa = RecordType(28)
     public static let any = RecordType(255)
@@ -46,6 +47,9 @@ public struct RecordType: Equatable, Sendable, CustomStringConvertible {
 
     /// Whether records of this type are printed in hexadecimal. Types 251 to 255 occur only in queries.
     public var isOpaque: Bool { fields == nil && !(251...255).contains(number) }
+
+    /// Whether records of this type have a `RecordValue`.
+    public var hasValues: Bool { fields != nil }
 
     var fields: [Field]? { RecordType.known[number]?.fields }
 }

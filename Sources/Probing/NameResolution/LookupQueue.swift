@@ -48,6 +48,9 @@ final class LookupQueue {
         if resolver.settings.systemScope != .allNames { checkResolverRegularly() }
     }
 
+    /// The configured name servers; none while `resolv.conf` cannot be read.
+    var nameServers: [String] { files.error == nil ? files.configuration.servers : [] }
+
     func add(_ host: String, askedAt: Int64) {
         if !files.prefersDNS, useHostsFile(for: host, askedAt: askedAt) { return }
         incoming.append((host, askedAt))

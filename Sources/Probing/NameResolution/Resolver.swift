@@ -48,6 +48,14 @@ public final class Resolver: Sendable {
         return isRunning ? known : .unavailable("the DNS resolver is not running")
     }
 
+    /// Gives the name servers in the order of `resolv.conf`, each as `address`, `address:port` or `[address]:port%zone`.
+    ///
+    /// - Parameter later: runs at most once, on any thread.
+    public func nameServers(later: @escaping @Sendable ([String]) -> Void) {
+        let isRunning: Bool = runningThread()?.execute { later($0.nameServers) } ?? false
+        if !isRunning { later([]) }
+    }
+
     /// Reports a failed probe of the host. The host may have moved, so the next probe gets a new lookup whatever the TTL.
     public func doubt(_ host: String) {
         let now = MonotonicClock.now

@@ -1,4 +1,5 @@
 import CNghttp2
+import ProbeOptions
 
 /// The client's end of an HTTP/2 connection with one stream, as bytes in and out.
 ///
@@ -205,7 +206,7 @@ import CNghttp2
         guard finishedHeaderBytes + unfinishedHeaderBytes <= ResponseHead.maximumBytes else { return fail(.headersTooLarge) }
         // Source: RFC 9113, §8.2.1.
         let name: String = field.name.hasPrefix(":") ? String(field.name.dropFirst()) : field.name
-        guard HeaderFields.isToken(name), HeaderFields.isValue(field.value) else {
+        guard HeaderOption.isToken(name), HeaderFields.isValue(field.value) else {
             return fail(.invalidHTTP2("a header has a forbidden character"))
         }
         fields.append(field)

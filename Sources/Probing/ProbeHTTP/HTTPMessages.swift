@@ -23,11 +23,6 @@ public struct HeaderFields: Sendable {
         return words.map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
     }
 
-    /// Whether the text may be a method or the name of a header. Source: RFC 9110, §5.6.2.
-    public static func isToken(_ text: String) -> Bool {
-        !text.isEmpty && text.utf8.allSatisfy { $0.isLetter || $0.isDigit || "-_.!#$%&'*+^`|~".utf8.contains($0) }
-    }
-
     /// Whether the text may be the value of a header.
     static func isValue(_ text: String) -> Bool { text.utf8.allSatisfy { $0 >= 32 && $0 != 127 || $0 == 9 } }
 

@@ -4,7 +4,7 @@ import ProbeOptions
 import ProbeRuntime
 import Zlib
 
-/// The probe of a URL that has no module: one `GET`, whose response must be complete, and have status 2xx or be a redirect.
+/// The probe of a URL that has no module: one request, whose response must be complete, and have status 2xx or be a redirect.
 ///
 /// A redirect is followed only where the node's flag or a label says so, because it may lead to another server.
 /// HTTP/2 is offered only after HTTP/1.1 was turned down, because it costs more, and some servers advertise it without speaking it.
@@ -17,6 +17,7 @@ final class BuiltInHTTPProbe: CheckedKind {
     /// the target's labels decide about redirects.
     private let staying: Variant
     private let following: Variant
+    private let labelled: LabelledRequest
 
     /// One variant of the built-in probe, which either follows redirects or does not.
     private final class Variant: ResponseHandler, Sendable {
@@ -105,18 +106,19 @@ final class BuiltInHTTPProbe: CheckedKind {
         }
         staying = fixed ?? Variant(checks, followsRedirects: false)
         following = fixed ?? Variant(checks, followsRedirects: true)
+        labelled = checks.request
     }
 
     convenience init(_ options: OptionSection) { self.init() }
 
-    var usableChecks: [Target.Check] { Target.Check.allCases }
+    var usableChecks: [Target.Check] { Target.Check.ofHTTP }
     var verifiesCertificates: Bool { true }
 
     func applying(_ checks: TargetChecks) -> BuiltInHTTPProbe { BuiltInHTTPProbe(checks) }
 
     func start(_ run: ProbeRun) {
-        guard var request = run.prepared({ Self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
-        if run.allowsCompression, run.compression.isAllowed {
+        guard var request = run.prepared({ self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
+        if run.allowsCompression, run.compression.isAllowed, request.headers["Accept-Encoding"] == nil {
             request.headers.fields.append(("Accept-Encoding", "gzip"))
         }
         run.awaitMemoryTurn { [request] in self.send(request, reserved: $0, in: run) }
@@ -135,11 +137,14 @@ final class BuiltInHTTPProbe: CheckedKind {
         first.start()
     }
 
-    private static func request(for run: ProbeRun) -> HTTPRequest? {
+    private func request(for run: ProbeRun) -> HTTPRequest? {
         guard let url = HTTPURL(run.address) else { return nil }
         var request = HTTPRequest(url)
-        request.authority = run.hostname.isEmpty ? url.shortAuthority : run.hostname
+        request.method = labelled.method ?? request.method
+        request.body = labelled.body.map { Array($0.revealed.utf8) } ?? []
         request.headers = HeaderFields([("User-Agent", run.userAgent), ("Accept", "*/*")])
+        request.headers.replace(by: labelled.headers)
+        request.authority = run.hostname.isEmpty ? request.headers["Host"] ?? url.shortAuthority : run.hostname
         return request
     }
 }

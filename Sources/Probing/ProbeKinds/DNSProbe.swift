@@ -70,24 +70,8 @@ public final class DNSProbe: ConfigurableKind {
         }
     }
 
-    /// Sends the query over TCP and validates the response. Each message has a 16-bit length prefix, which also bounds the receive buffer.
-    /// Source: RFC 1035, §4.2.2.
     private func exchange(_ message: [UInt8], over connection: ProbeConnection, _ run: ProbeRun) {
-        run.begin("request")
-        var received: [UInt8] = []
-        connection.receive { [self] data in
-            received += data
-            guard received.count >= 2, case let end = 2 + Int(received[0]) * 256 + Int(received[1]), received.count >= end else { return }
-            let response: ArraySlice<UInt8> = received[2..<end]
-            connection.close()
-            guard response.starts(with: message.prefix(2)) else {
-                return run.fail(DNSValidator.malformed, "the response does not have the ID of the query")
-            }
-            judge(Array(response), run)
-        } end: {
-            run.fail(TargetProblem(.closed), "the server closed the connection before its response was complete")
-        }
-        connection.send([UInt8(message.count >> 8), UInt8(message.count & 0xFF)] + message)
+        run.exchange(query: message, over: connection) { [self] in judge($0, run) }
     }
 
     private func judge(_ bytes: [UInt8], _ run: ProbeRun) {
@@ -97,8 +81,7 @@ public final class DNSProbe: ConfigurableKind {
             guard let response = DNSMessage(bytes) else { return (Metrics(), (DNSValidator.malformed, "the response is not valid DNS")) }
             let failure = validator.failure(of: response)
             guard failure?.problem != DNSValidator.malformed else { return (Metrics(), failure) }
-            let counts = (UInt16(response.answers.count), UInt16(response.authorities.count), UInt16(response.additionals.count))
-            return (Metrics(hasResponse: true, counts: counts, serial: query?.type == .soa ? response.zoneSerial ?? 0 : nil), failure)
+            return (Metrics(response, to: query?.type), failure)
         }
         run.offload(cost: validator.cost(responseBytes: bytes.count), validate) { metrics, failure in
             run.metrics = metrics
@@ -106,7 +89,7 @@ public final class DNSProbe: ConfigurableKind {
         }
     }
 
-    private struct Metrics: ProbeMetrics {
+    struct Metrics: ProbeMetrics {
         var hasResponse = false
         var counts: (answer: UInt16, authority: UInt16, additional: UInt16) = (0, 0, 0)
         var serial: UInt32?
@@ -127,5 +110,12 @@ public final class DNSProbe: ConfigurableKind {
             if let serial { samples.append(ProbeSample("probe_dns_serial", help: "The zone's SOA serial.", value: Double(serial))) }
             return samples
         }
+    }
+}
+
+extension DNSProbe.Metrics {
+    init(_ response: DNSMessage, to type: RecordType?) {
+        let counts = (UInt16(response.answers.count), UInt16(response.authorities.count), UInt16(response.additionals.count))
+        self.init(hasResponse: true, counts: counts, serial: type == .soa ? response.zoneSerial ?? 0 : nil)
     }
 }

@@ -12,15 +12,15 @@ public struct HTTPProbe: ConfigurableKind {
     public static let builtIn: any ProbeKind = BuiltInHTTPProbe()
 
     private var client: HTTPClient
-    private let method: String
-    private let headers: HeaderFields
-    private let body: [UInt8]
+    private var method: String
+    private var headers: HeaderFields
+    private var body: [UInt8]
     private var rules: ResponseRules = ResponseRules()
 
     public init(_ options: OptionSection) throws(OptionError) {
         client = try Self.client(options)
         method = try options.string("method") ?? "GET"
-        if !HeaderFields.isToken(method) { options.unusable("method", "has a character that HTTP does not allow") }
+        if !HeaderOption.isToken(method) { options.unusable("method", "has a character that HTTP does not allow") }
         headers = try options.headers("headers").reduce(into: HeaderFields()) {
             $0[HeaderFields.canonical($1.name)] = $1.value.revealed.trimmingCharacters(in: .whitespaces)
         }
@@ -107,7 +107,7 @@ public struct HTTPProbe: ConfigurableKind {
 }
 
 extension HTTPProbe: CheckedKind {
-    var usableChecks: [Target.Check] { Target.Check.allCases }
+    var usableChecks: [Target.Check] { Target.Check.ofHTTP }
     var verifiesCertificates: Bool { !client.options.tls.insecureSkipVerify }
 
     func applying(_ checks: TargetChecks) -> HTTPProbe {
@@ -115,6 +115,18 @@ extension HTTPProbe: CheckedKind {
         probe.client.options.followsRedirects = checks.followsRedirects ?? client.options.followsRedirects
         probe.client.options.tls.insecureSkipVerify = checks.skipsVerification ?? client.options.tls.insecureSkipVerify
         probe.rules = rules.applying(checks)
+        probe.method = checks.request.method ?? method
+        probe.body = checks.request.body.map { Array($0.revealed.utf8) } ?? body
+        probe.headers.replace(by: checks.request.headers)
+        let replaced: Set<String> = Set(checks.request.headers.map { $0.name.lowercased() })
+        probe.client.options.headers.removeAll { replaced.contains($0.name.lowercased()) }
         return probe
+    }
+}
+
+extension HeaderFields {
+    /// Sets each of the headers, in place of those that have its name.
+    mutating func replace(by headers: [HeaderOption]) {
+        for header in headers { self[Self.canonical(header.name)] = header.value.revealed }
     }
 }

@@ -107,8 +107,7 @@ extension OptionSection {
     }
 
     func header(_ name: String, _ text: String) -> HeaderOption {
-        let isToken = !name.isEmpty && name.utf8.allSatisfy { (0x21...0x7E).contains($0) && !"\"(),/:;<=>?@[\\]{}".utf8.contains($0) }
-        if !isToken || text.utf8.contains(where: { ($0 < 0x20 && $0 != 0x09) || $0 == 0x7F }) {
+        if !HeaderOption.isToken(name) || text.utf8.contains(where: { ($0 < 0x20 && $0 != 0x09) || $0 == 0x7F }) {
             unusable(name, "has a line break or another character that no header may have")
         }
         return HeaderOption(name: name, value: PrivateKeys.isCredentialHeader(name) ? conceal(text) : Secret(text))

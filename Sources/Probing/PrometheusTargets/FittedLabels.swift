@@ -15,8 +15,13 @@ struct FittedLabels {
     init(_ written: [String: String], masking: (Target.Label) -> String) {
         let kept: [(key: String, value: String)] = written.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
         var standIn: Target.Label?
+        var refused: String?
         for (name, label) in zip(PublishedLabels.names(for: kept.map(\.key)), kept) {
             let check: Target.Check? = Target.Check(rawValue: name)
+            guard check?.isImportable != false else {
+                refused = refused ?? name
+                continue
+            }
             // Masking or cutting would change what a check means.
             let value: String = check == nil ? masking(Target.Label(name: name, value: label.value)) : label.value
             if name.utf8.count > PublishedLabels.maximumNameBytes {
@@ -31,6 +36,7 @@ struct FittedLabels {
             }
         }
         if let typo = labels.first(where: SettingLabel.isMistypedCheck) { standIn = TargetChecks.standIn(for: typo.name, .mistyped) }
+        if let refused { standIn = TargetChecks.standIn(for: refused, .notImportable) }
         if let standIn { labels = labels.filter { $0.name != standIn.name } + [standIn] }
         if labels.count > PublishedLabels.maximumCount {
             labels = Array((labels.filter(\.isSetting) + labels.filter { !$0.isSetting }).prefix(PublishedLabels.maximumCount))

@@ -194,6 +194,7 @@ struct TargetCollector {
     private mutating func labels(of active: ActiveTarget, _ target: Target, knownAs name: String) -> [Target.Label] {
         let keepsFormerNames: Bool = settings.keepsFormerNames
         func masking(_ label: Target.Label) -> String {
+            guard !SettingLabel.isMistypedSecret(label) else { return Redaction.mask }
             let former: String = Redaction.Rule.former.masking(label.value)
             guard !keepsFormerNames else { return former }
             guard label.name != Dependencies.label else { return label.value.published }
@@ -208,6 +209,10 @@ struct TargetCollector {
             let job: MetricRelabelling.Job = settings.relabelling.job(active.configuredJob)
             if let doubt = job.doubt { remark("in job \(active.pool.quoted), \(doubt)") }
             if job.isPending, let last = settings.knownLabels[name] {
+                // Version 2.0 has also stored the labels that an import may not have.
+                guard last.allSatisfy({ $0.check?.isImportable != false }) else {
+                    return FittedLabels(Dictionary(last.map { ($0.name, $0.value) }) { first, _ in first }, masking: masking).labels
+                }
                 return last.map { $0.check == nil ? Target.Label(name: $0.name, value: masking($0)) : $0 }
             }
             all = active.probeLabels(after: job.rules)

@@ -14,11 +14,13 @@ public struct BuiltInModule: Sendable {
     static let http = BuiltInModule("http_2xx", .http)
     static let icmp = BuiltInModule("icmp", .icmp)
     public static let allNames: [String] = [
-        "tcp_connect", "http_2xx", "icmp", "ssh_banner", "tls_connect", "postgres_ping", "mysql_ping", "redis_ping",
+        "tcp_connect", "http_2xx", "icmp", "ssh_banner", "tls_connect", Target.dnsLookup, "postgres_ping", "mysql_ping", "redis_ping",
     ]
     public static let names: String = allNames.joined(separator: ", ")
-    static let exactNames: Set<String> = Set(["tcp", "tcp_connect", "http", "http_2xx", "https", "https_2xx", "icmp", "ping"])
-        .union(defaultPorts.keys)
+    static let exactNames: Set<String> = Set([
+        "tcp", "tcp_connect", "http", "http_2xx", "https", "https_2xx", "icmp", "ping", Target.dnsLookup,
+    ])
+    .union(defaultPorts.keys)
     private static let defaultPorts: [String: UInt16] = Dictionary(
         uniqueKeysWithValues: [("ssh_banner", 22), ("tls_connect", 443)] + Target.Database.allCases.map { ($0.rawValue, $0.defaultPort) })
 
@@ -34,6 +36,7 @@ public struct BuiltInModule: Sendable {
             self = .http
             isSecure = written.hasPrefix("https")
         case "icmp", "ping": self = .icmp
+        case Target.dnsLookup: self.init(written, .tcp)
         default:
             guard let port = Self.defaultPorts[written] else { return nil }
             self.init(written, .tcp)
@@ -53,7 +56,12 @@ public struct BuiltInModule: Sendable {
     ///   - scheme: for an address without one.
     ///   - path: for an address that is no URL.
     public func target(_ text: String, scheme: String? = nil, path: String = "/") throws(AddressError) -> Target {
-        let written = try WrittenTarget(text, allowsBareIPv6: probe == .icmp)
+        let written = try WrittenTarget(text, allowsBareIPv6: probe == .icmp || name == Target.dnsLookup)
+        guard name != Target.dnsLookup else {
+            var target: Target = Target(name: text, address: try written.domainName(), probe: probe)
+            target.module = Target.builtInPrefix + name
+            return target
+        }
         let address = written.address(for: probe, scheme: scheme ?? (isSecure ? "https" : "http"), path: path, port: defaultPort)
         var target = Target(name: text, address: address, probe: probe)
         if defaultPort != nil { target.module = Target.builtInPrefix + name }

@@ -57,7 +57,8 @@ struct GroupSettings {
             case .list, .map:
                 let joined: String = entry.value.elements.compactMap(\.text).joined(separator: ",")
                 let example: String = joined.isEmpty || ![nil, .status].contains(check) ? "" : ", as in \(joined.quoted)"
-                let allowed: String = entry.key == Dependencies.label ? "only one parent, as a text" : "one text" + example
+                let lines: String = [.headers, .dnsAnswer].contains(check) ? " with one a line, which begins with | in YAML" : ""
+                let allowed: String = entry.key == Dependencies.label ? "only one parent, as a text" : "one text" + example + lines
                 notes.refuse(entry.value.place, "the label \(entry.key.quoted) has several values; allowed: \(allowed)")
             }
         }
@@ -73,6 +74,10 @@ struct GroupSettings {
             guard let text = entry.value.text else { continue }
             let bare: [DocumentEntry] = next.prefix { entries[$0].isBareKey(after: entries[$0 - 1]) }.map { entries[$0] }
             guard let first = bare.first else { continue }
+            guard Target.Check(rawValue: entry.key)?.isSecret != true else {
+                notes.refuse(first.place, "the label \(entry.key) ends at a comma; allowed: the whole value in quotes")
+                continue
+            }
             let isTight: Bool = Int(first.place.column) == Int(entry.value.place.column) + text.unicodeScalars.count + 1
             let whole: String = ([text] + bare.map(\.key)).joined(separator: isTight ? "," : ", ")
             let isMistypedLabel: Bool = Target.Check(rawValue: entry.key) != .json && first.key.contains(where: ":=".contains)
@@ -95,12 +100,14 @@ struct GroupSettings {
             notes.refuse(place, "the group has \(kept.count) labels; allowed: at most \(PublishedLabels.maximumCount)")
             return
         }
-        for ((written, value), name) in zip(kept, PublishedLabels.names(for: kept.map(\.key))) {
-            guard name.utf8.count <= PublishedLabels.maximumNameBytes, value.text.utf8.count <= PublishedLabels.maximumValueBytes else {
+        let names: [String] = PublishedLabels.names(for: kept.map(\.key))
+        for ((written, value), name) in zip(kept, names) {
+            let longestValue: Int = PublishedLabels.longestValue(of: name)
+            guard name.utf8.count <= PublishedLabels.maximumNameBytes, value.text.utf8.count <= longestValue else {
                 notes.refuse(
                     value.place,
                     "the label \(written.quoted) is too long; allowed: \(PublishedLabels.maximumNameBytes) bytes for its name in the "
-                        + "metrics, \(PublishedLabels.maximumValueBytes) for the value")
+                        + "metrics, \(longestValue) for the value")
                 continue
             }
             if name != written, Target.Label.plainName(written) != written {
@@ -109,7 +116,8 @@ struct GroupSettings {
             let label: Target.Label = Target.Label(name: name, value: value.text)
             labels.append(label)
             guard SettingLabel.mayConcern(label) else { continue }
-            if let error = SettingLabel.error(in: label, patterns: notes.patterns) {
+            let all: [Target.Label] = zip(names, kept).map { Target.Label(name: $0, value: $1.value.text) }
+            if let error = SettingLabel.error(in: label, among: all, patterns: notes.patterns) {
                 notes.refuse(value.place, error)
             } else if let complaint = SettingLabel.complaint(about: label) {
                 notes.ignore(value.place, complaint)

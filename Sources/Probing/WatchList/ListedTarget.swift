@@ -11,12 +11,12 @@ struct ListedTarget {
     let place: Remark.Place
     var isExample: Bool = false
 
-    /// Whether both targets have the same address, and modules that probe it differently.
+    /// Whether both targets have the same address, and probe it with different modules or variants (`Target.variant`).
     func isAnotherProbe(of other: ListedTarget) -> Bool {
         guard written == other.written else { return false }
         let own = target
         let others = other.target
-        if own.module != others.module || own.hostname != others.hostname { return true }
+        if own.module != others.module || own.hostname != others.hostname || own.variant != others.variant { return true }
         return module != other.module && (own.probe != others.probe || own.address != others.address)
     }
 }

@@ -6,6 +6,11 @@ public enum PublishedLabels {
     public static let maximumNameBytes = 256
     public static let maximumValueBytes = 1_024
 
+    /// The longest value of a label in a target file.
+    static func longestValue(of name: String) -> Int {
+        Target.Check(rawValue: name)?.level == FeatureLevel.requests ? Target.Check.maximumBytes : maximumValueBytes
+    }
+
     /// The names that the labels have in the metrics, in the order of `written`.
     ///
     /// - Parameter written: the labels' names as written, ascending and without duplicates.

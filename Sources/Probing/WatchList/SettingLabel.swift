@@ -21,9 +21,15 @@ public enum SettingLabel {
     /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
     /// target without its check would look healthy.
     ///
-    /// - Parameter patterns: the budget of the whole list.
-    public static func error(in label: Target.Label, patterns: PatternBudget = PatternBudget()) -> String? {
-        label.check == nil ? unknownSetting(label) : TargetChecks([label], patterns: patterns).errors.first
+    /// - Parameters:
+    ///   - all: the target's labels, because the type of its DNS records decides which answers are valid.
+    ///   - patterns: the budget of the whole list.
+    public static func error(in label: Target.Label, among all: [Target.Label], patterns: PatternBudget = PatternBudget()) -> String? {
+        guard let check = label.check else { return unknownSetting(label) }
+        let context: [Target.Label] = check == .dnsAnswer ? all.filter { $0.check == .dnsType } : []
+        // A wrong type has its own error.
+        guard TargetChecks(context).errors.isEmpty else { return nil }
+        return TargetChecks(context + [label], patterns: patterns).errors.first
     }
 
     /// The warning about a label that looks like a setting and has no effect; nil for any other label.
@@ -40,6 +46,11 @@ public enum SettingLabel {
         let hasSwappedLetters: Bool = written.sorted() == check.sorted()
         let toleratedEdits: Int = (check.count - prefix.count) / 4
         return hasSwappedLetters || NearestName.edits(from: written, to: check) <= toleratedEdits
+    }
+
+    /// Whether the label is no setting, and looks like one whose value is a secret.
+    public static func isMistypedSecret(_ label: Target.Label) -> Bool {
+        !names.contains(label.name) && meant(by: label).flatMap { Target.Check(rawValue: $0) }?.isSecret == true
     }
 
     /// The warning about a check that works, but perhaps not as its writer expects; nil for any other label.

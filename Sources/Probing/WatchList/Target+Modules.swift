@@ -29,8 +29,12 @@ extension Target {
         address.utf8.contains(UInt8(ascii: "@")) && WrittenTarget.error(in: Address.handshakeURL(ofWebSocket: address) ?? address) != nil
     }
 
-    /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp`.
-    public func name(qualifiedBy module: String) -> String { "\(name)#\(module)" + (hostname.isEmpty ? "" : "#\(hostname)") }
+    /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp` or `example.com#MX`.
+    public func name(qualifiedBy module: String) -> String {
+        var words: [String] = !hasBuiltInModule || variant.isEmpty ? [name, module] : [name]
+        if !hostname.isEmpty { words.append(hostname) }
+        return (words + variant).joined(separator: "#")
+    }
 
     var hasBuiltInModule: Bool { module.isEmpty || module.hasPrefix(Target.builtInPrefix) }
 

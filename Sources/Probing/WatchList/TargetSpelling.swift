@@ -105,7 +105,9 @@ struct TargetSpelling {
             return (BuiltInModule(named: label.value) ?? BuiltInModule(prefixed: label.value)).map { $0.name != target.probedModule }
                 ?? false
         }
-        var labels: [Target.Label] = target.labels.filter { SettingLabel.error(in: $0) == nil && !namesAnotherProbe($0) }.map {
+        var labels: [Target.Label] = target.labels.filter {
+            SettingLabel.error(in: $0, among: target.labels) == nil && !namesAnotherProbe($0)
+        }.map {
             Target.Label(name: $0.name.hasPrefix("__") ? "-" + $0.name.dropFirst() : $0.name, value: $0.value)
         }
         if !target.hostname.isEmpty { labels.append(Target.Label(name: "__param_hostname", value: target.hostname)) }

@@ -58,6 +58,18 @@ struct WrittenTarget: Equatable {
         throw host.contains(".") ? AddressError("has no valid IPv4 address") : AddressError("is a number, not a host")
     }
 
+    /// The name that `Target.dnsLookup` asks for.
+    func domainName() throws(AddressError) -> String {
+        let name: Substring = written.host.dropLast(written.host.hasSuffix(".") ? 1 : 0)
+        let labels: [Substring] = name.split(separator: ".", omittingEmptySubsequences: false)
+        let isAddress: Bool = written.isIPv6 || name.utf8.allSatisfy { $0.isDigit || $0 == 0x2E }
+        guard !isURL, written.port == nil, !isAddress, labels.allSatisfy({ (1...63).contains($0.utf8.count) }) else {
+            let allowed: String = "a name such as example.com or 1.2.0.192.in-addr.arpa, with the server in the label quorum_dns_server"
+            throw AddressError("is no domain name", allowed: allowed)
+        }
+        return written.host
+    }
+
     /// The address in the form that the probe needs.
     ///
     /// - Parameters:

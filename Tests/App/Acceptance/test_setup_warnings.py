@@ -117,6 +117,13 @@ def test_git_would_take_a_key_in_an_address_but_a_link_is_no_secret(own: Setup) 
     assert "targets.yml, which has a secret in line 2" in own.update()
 
 
+def test_git_would_take_a_secret_in_a_header_or_a_body(own: Setup) -> None:
+    labels = ['quorum_headers: "Accept: a/b\\nX-Api-Key: s3cret"', "quorum_request_body: user=a&password=s3cret",
+              "quorum_headers: 'Accept: text/html'", "quorum_request_body: ping"]
+    write(own, {"targets.yml": "".join(f"- {{targets: ['http://a/{number}'], labels: {{{one}}}}}\n" for number, one in enumerate(labels))})
+    assert re.search(r"targets.yml, which has .* lines? 1(,| and) 2\b(?!,| and)", own.update())
+
+
 @pytest.mark.parametrize(("keys", "warning"), [
     ('warnings: [{opsgenie_configs: [{api_key: "${KEY}"}]}]', r"setup.yml:\d+: a value looks like a variable"),
     ("heartbeat: https://hooks.example/$TOKEN", "looks like a variable"),

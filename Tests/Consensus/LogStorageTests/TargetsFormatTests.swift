@@ -76,7 +76,7 @@ import WireFormat
         #expect(try await format(after: [write(1, round(part)), write(2, round(Self.withModules))]) == 5)
     }
 
-    @Test(arguments: [(FeatureLevel.probers, 6), (FeatureLevel.checks, 7)])
+    @Test(arguments: [(FeatureLevel.probers, 6), (FeatureLevel.checks, 7), (FeatureLevel.requests, 8)])
     func anEntryThatNeedsNamedProbersOrChecksRaisesItOnceMore(level: UInt32, expected: Int) async throws {
         var part = TargetSetRound()
         part.requiredLevel = level

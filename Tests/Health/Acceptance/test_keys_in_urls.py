@@ -46,13 +46,17 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
               "quorum_group": f"https://a/?key={key(9)}"}
     checks = {"body": {"quorum_body": f"welcome {key(10)}"}, "json": {"quorum_json": f"body.path == '{key(11)}'"},
               "forbidden": {"quorum_body_not": key(7)}}
+    # These have no secret's shape. The site echoes both, and the checks quote the echo.
+    sent = {"quorum_headers": "X-Tenant: Hush-header", "quorum_request_body": "user=me\nword=Hush-body"}
+    checks |= {part: sent | {"quorum_json": f"body.{part} == 'other'"} for part in ["tenant", "sent"]}
     write(tmp_path / "targets.json", *((url, {"runbook": WIKI}) for url in urls[:4]), (urls[0], {"team": "shop"}), (urls[6], {}),
           (urls[4], {"member": "named", "instance": urls[4], "hook": f"https://a/?key={key(12)}"} | public),
           (site.url(key(13), "/child/{}").removeprefix("http://"), {"module": "http_2xx", "quorum_depends_on": urls[6]}),
           *((urls[7], {"member": name} | check) for name, check in checks.items()))
     source = TargetSource(cleanup, f"/{key(20)}", web=(urls[5], {"runbook": WIKI}),
                           typo=(site.url(key(14)), {"quorum_json": f"body.a = {key(15)}"}),
-                          mistyped=(site.url(key(17)), {"quorum_boyd": key(18)}))
+                          mistyped=(site.url(key(17)), {"quorum_boyd": key(18)}), posting=(site.url(key(19)), sent),
+                          nearly=(site.url(key(19), "/nearly/{}"), {"quorum_header": sent["quorum_headers"]}))
     alertmanager = Alertmanager(cleanup, tmp_path / "am", webhook, flags=["--cluster.listen-address=", f"--web.route-prefix=/{key(21)}"])
     alertmanager.url += f"/{key(21)}"
     [public_address] = free_addresses(1)
@@ -62,7 +66,7 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
 
     def has_judged():
         targets = cluster.targets()
-        assert sorted(one["state"] for one in targets.values()) == ["down"] * 3 + ["unknown"] * 2 + ["up"] * 9, targets
+        assert sorted(one["state"] for one in targets.values()) == ["down"] * 5 + ["unknown"] * 4 + ["up"] * 9, targets
         return targets
     targets = eventually(has_judged)
     assert [targets[name_of(cluster, url)]["labels"]["runbook"] for url in (urls[0], urls[5])] == [WIKI, WIKI]
@@ -82,7 +86,11 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
         quoted = urllib.parse.quote(url, safe="")
         for route in "/probe?debug=true&target=", "/api/v1/timeline?target=", "/api/v1/target?name=", "/api/v1/targets?search=":
             shown[route, url] = request(f"http://{cluster.web['a']}{route}{quoted}")[2]
-    shown |= {route: cluster.get(f"/api/v1/{route}?group=quorum_body") for route in ["targets", "grid", "uptime"]}
+    for label in "quorum_body", "quorum-body", "quorum_headers", "quorum-request-body":
+        shown |= {(route, label): cluster.get(f"/api/v1/{route}?group={label}") for route in ["targets", "grid", "uptime"]}
+    for query in "search=Hush-", "label=" + urllib.parse.quote(f"quorum_headers:{sent['quorum_headers']}"):
+        assert json.loads(cluster.get(f"/api/v1/targets?{query}"))["targets"] == []
+    assert 'body.tenant is "xxxxx"' in cluster.succeed("watch", "show", "tenant")
     commands = [["status"], ["events", "--all"], ["watch", "list"], ["watch", "uptime"], *(["watch", "show", name] for name in targets)]
     for words in [*([*words, f"--url=http://{cluster.web['a']}"] for words in commands), ["check-config", "--watch.file=targets.json"]]:
         result = subprocess.run([cluster.command[0], *words], cwd=tmp_path, capture_output=True, text=True, timeout=150)
@@ -90,7 +98,7 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
         shown[" ".join(words)] = result.stdout + result.stderr
     shown["log"] = cluster.log()
     assert {outlet: text[max(0, text.index("Hush") - 150):][:200] for outlet, text in shown.items() if "Hush" in text} == {}
-    assert key(10) in cluster.succeed("watch", "show", "body")
+    assert key(10) in cluster.succeed("watch", "show", "body") and "Hush-body" in cluster.succeed("watch", "show", "sent")
 
 
 def leaks(cluster):

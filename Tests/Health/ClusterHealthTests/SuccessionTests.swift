@@ -117,6 +117,15 @@ import Testing
         #expect(world.totals() == UptimeTotals() && reason == nil)
     }
 
+    /// Version 2.0 imports the label as an ordinary one, and its replicas take such a target for a twin.
+    @Test(arguments: ["", "job"]) mutating func anotherMethodSharesNothingUnlessItIsImported(source: String) throws {
+        var posting: Target = named("posting")
+        posting.labels.insert(Target.Label(name: Target.Check.method.rawValue, value: "POST"), at: 1)
+        posting.source = source
+        world.change(after: 0) { change, _ in change.added = [posting] }
+        #expect(world.totals() == (source.isEmpty ? UptimeTotals() : UptimeTotals(up: day)))
+    }
+
     @Test mutating func aMoveWithAnOverlapKeepsBoth() throws {
         try apply([original, named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == nil)

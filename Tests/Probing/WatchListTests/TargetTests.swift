@@ -71,7 +71,7 @@ import Testing
         #expect(
             try read(file).errors == [
                 "a.yml:2:12: \(label) \"\(name)\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
-                    + "tls_connect, postgres_ping, mysql_ping, redis_ping, or a module of --probe.config-file"
+                    + "tls_connect, dns_lookup, postgres_ping, mysql_ping, redis_ping, or a module of --probe.config-file"
             ])
         #expect(try read(file, hasModuleFile: true).targets.map(\.module) == [name])
     }

@@ -19,9 +19,11 @@ class TokenSite:
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self):
+                sent = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
                 self.send_response(200 if tokens.intersection(re.split("[/:=&?]", self.path)) else 401)
                 self.end_headers()
-                self.wfile.write(json.dumps({"path": self.path}).encode())
+                echo = {"tenant": self.headers["X-Tenant"], "sent": sent} if sent else {}
+                self.wfile.write(json.dumps({"path": self.path} | echo).encode())
 
             def log_message(self, *_):
                 pass

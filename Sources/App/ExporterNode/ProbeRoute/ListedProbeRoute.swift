@@ -26,7 +26,7 @@ struct ListedProbeRoute: Sendable {
             throw HTTPError(404, "not_found", message)
         }
         let listed: Target = admin.reader.reading(of: view)[meant[0]].target
-        let target: Target = view.targetSet.hasWaitingChecks ? listed.withoutChecks : listed
+        let target: Target = view.targetSet.asProbed(listed)
         var own: ProbeSettings = settings.probes
         own.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(own)

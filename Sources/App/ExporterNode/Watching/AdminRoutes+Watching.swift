@@ -132,7 +132,7 @@ extension AdminRoutes {
                 throw HTTPError.badRequest("\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp")
             }
             let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
-            if let error = labels.compactMap({ SettingLabel.error(in: $0, patterns: patterns) }).first {
+            if let error = labels.compactMap({ SettingLabel.error(in: $0, among: labels, patterns: patterns) }).first {
                 throw HTTPError.badRequest("\(item.name): \(error)")
             }
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)

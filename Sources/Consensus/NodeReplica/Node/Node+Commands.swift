@@ -133,7 +133,7 @@ extension Node {
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
         // Refuse here, because a leader that is too old for it would ignore the command, and the outcome would be unknown.
-        if case .changeTargetSet(let change) = command, let refusal = published.view.levelRefusal(of: change) {
+        if case .changeTargetSet(let change) = command, let refusal = levelRefusal(of: change, by: leader) {
             let words = OperatorWords(membership: published.status.membership)
             return respond(asker, words.outcome(.targetSetRefused(refusal), of: command))
         }
@@ -144,6 +144,14 @@ extension Node {
             Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker, sentAt: now, deadline: now + budget))
         timers.set(.commandForwarded(sequence), at: now + budget)
         emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: command)), to: leader))
+    }
+
+    /// Also asks the leader's hello, because the view may lack the sample of a leader that has just started, or have the one from before
+    /// its downgrade. A leader of version 2.0 would take the label `quorum_headers` for an ordinary one, and publish it.
+    private func levelRefusal(of change: TargetSetCommand, by leader: NodeID) -> TargetSetRefusal? {
+        let level: UInt32 = min(change.awaitedLevel, FeatureLevel.own)
+        let older: Hello? = (neighbours.responding + neighbours.senders).first { $0.incarnation == leader && $0.featureLevel < level }
+        return published.view.levelRefusal(of: change) ?? older.map { .memberTooOld($0.memberName) }
     }
 
     mutating func received(_ reply: OperatorReply, from sender: NodeID) {

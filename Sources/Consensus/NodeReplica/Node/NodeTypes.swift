@@ -199,7 +199,8 @@ public struct WatchOrder: Equatable, Sendable {
         guard targetSet.lastID == other.targetSet.lastID, targetSet.rows.count == other.targetSet.rows.count else { return false }
         guard turn == other.turn, proberCount == other.proberCount else { return false }
         guard maintained == other.maintained, members?.voters == other.members?.voters,
-            targetSet.hasWaitingChecks == other.targetSet.hasWaitingChecks
+            targetSet.hasWaitingChecks == other.targetSet.hasWaitingChecks,
+            !targetSet.hasWaitingChecks || targetSet.requiredLevel == other.targetSet.requiredLevel
         else { return false }
         return targetSet.targets == other.targetSet.targets
             || targetSet.targets.elementsEqual(other.targetSet.targets) {

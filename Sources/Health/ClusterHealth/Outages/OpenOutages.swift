@@ -82,7 +82,7 @@ public struct OpenOutages: Equatable, Sendable {
             guard outage.page == nil else { return }
             let overdue: UInt64 = outage.isAssumed ? time.millisecondsSince(outage.heldSince) - rule.hold(of: outage, situation) : 0
             let dueAt: WallTime = WallTime(milliseconds: wall.milliseconds &- Int64(clamping: overdue))
-            outage.page = Outage.Page(of: subject, since: since(), dueAt: dueAt, isMasked: masksPages)
+            outage.page = Outage.Page(of: subject, since: since(), dueAt: dueAt, isMasked: masksPages, level: view.targetSet.requiredLevel)
             outage.isUnconfirmed = false
         }
         for (id, row) in view.rows {

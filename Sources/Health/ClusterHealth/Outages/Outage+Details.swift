@@ -78,10 +78,12 @@ extension Outage {
         /// present masks are applied when the page becomes due, and only the former ones here.
         public var address: String { Redaction.Rule.former.masking(subject.address) }
 
-        /// - Parameter isMasked: see `OutageRound.masksPages`.
-        public init(of target: Target, since: WallTime, dueAt: WallTime, isMasked: Bool = false) {
+        /// - Parameters:
+        ///   - isMasked: see `OutageRound.masksPages`.
+        ///   - level: the cluster's required level, which decides which labels are checks.
+        public init(of target: Target, since: WallTime, dueAt: WallTime, isMasked: Bool = false, level: UInt32 = FeatureLevel.own) {
             let address: String = isMasked ? Redaction.address(target.address) : target.address
-            subject = Target(name: target.name, address: address, labels: target.withoutChecks.labels)
+            subject = Target(name: target.name, address: address, labels: target.without { $0.isKnown(atRequiredLevel: level) }.labels)
             self.since = since
             self.dueAt = dueAt
         }

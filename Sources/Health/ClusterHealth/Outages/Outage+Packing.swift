@@ -45,7 +45,7 @@ extension Outage.Details {
             let like: Target.Label? = model?.labels.dropFirst(index).first
             subject.labels.append(Target.Label(name: reader.text(like: like?.name), value: reader.text(like: like?.value)))
         }
-        page = Outage.Page(of: subject, since: reader.wall(near: since), dueAt: reader.wall(near: since))
+        page = Outage.Page(of: subject, since: reader.wall(near: since), dueAt: reader.wall(near: since), level: FeatureLevel.checks)
     }
 
     /// Appends the details as differences from `former`. That saves space, because targets that fail together have much in common.

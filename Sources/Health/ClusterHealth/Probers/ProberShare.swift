@@ -31,10 +31,10 @@ public struct ProberShare: Equatable, Sendable {
         skipped.sort()
     }
 
-    /// The targets that the voter probes, sorted by ID. Their `Target.Check` labels are removed while `TargetSet.hasWaitingChecks` is true.
+    /// The targets that the voter probes, sorted by ID. They lack the checks that wait (`TargetSet.hasWaitingChecks`).
     public func targets(of targetSet: TargetSet) -> [(TargetID, Target)] {
         zip(targetSet.rows, targetSet.targets).compactMap { row, target in
-            skipped.position(of: row.id) == nil ? (row.id, targetSet.hasWaitingChecks ? target.withoutChecks : target) : nil
+            skipped.position(of: row.id) == nil ? (row.id, targetSet.asProbed(target)) : nil
         }
     }
 }

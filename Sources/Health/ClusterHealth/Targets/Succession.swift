@@ -74,16 +74,21 @@ extension TargetSet {
     /// removed or is missing (`TargetRow.isMissing`) is chosen, and otherwise the oldest one.
     fileprivate func twins(ofAdded change: TargetSetChange) -> [Int?] {
         guard !change.added.isEmpty else { return [] }
-        let added = ProbeIndex(change.added)
+        // A listed target raises the required level in the round that adds it.
+        let level: UInt32 = max(requiredLevel, change.added.lazy.map(\.levelOfChecks).max() ?? 0)
+        func known(_ target: Target) -> Target { target.without { !$0.isKnown(atRequiredLevel: level) } }
+        let addedTargets: [Target] = change.added.map(known)
+        let added = ProbeIndex(addedTargets)
         var chosen = [Int?](repeating: nil, count: added.groupSizes.count)
         for position in targets.indices {
-            guard let group = added.group(of: targets[position]) else { continue }
+            guard let group = added.group(of: known(targets[position])) else { continue }
             let isLeaving = rows[position].isMissing || change.removed.position(of: rows[position].id) != nil
             if chosen[group] == nil || isLeaving { chosen[group] = position }
         }
-        var twins: [Int?] = change.added.map { added.group(of: $0).flatMap { chosen[$0] } }
+        var twins: [Int?] = addedTargets.map { added.group(of: $0).flatMap { chosen[$0] } }
         for heir in change.heirs where twins.indices.contains(heir.index) { twins[heir.index] = position(of: heir.predecessor) }
-        guard requiredLevel >= FeatureLevel.checks || hasWaitingChecks || change.added.contains(where: \.hasChecks) else { return twins }
+        let usesChecks: Bool = requiredLevel >= FeatureLevel.checks || (targets + change.added).contains { known($0).hasChecks }
+        guard usesChecks else { return twins }
         // Now find the renamed targets whose checks have changed too. Group the remaining targets as if they had no checks. A group counts
         // as a rename only if exactly one of its names is removed and exactly one is added.
         let taken: [Int] = twins.compactMap(\.self).sorted()

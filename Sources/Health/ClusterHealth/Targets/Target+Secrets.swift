@@ -18,7 +18,7 @@ extension Target {
     public var maskedName: MaskedName? {
         guard Redaction.address(name) != name else { return nil }
         // These words make a name unique. Only the target can tell them from a key in its URL's fragment.
-        let suffixes: [String] = [module, hostname, label("team") ?? "", label("severity") ?? ""]
+        let suffixes: [String] = [module, hostname] + variant + [label("team") ?? "", label("severity") ?? ""]
         var rest: Substring = name[...]
         for suffix in suffixes.reversed() where !suffix.isEmpty && rest.hasSuffix("#" + suffix) { rest = rest.dropLast(suffix.count + 1) }
         return MaskedName(String(rest), followedBy: String(name[rest.endIndex...]), rule: nameRule)
@@ -56,7 +56,9 @@ extension Target {
 }
 
 extension Target.Label {
-    public var withMaskedCheck: Target.Label { check == nil ? self : Target.Label(name: name, value: Redaction.check(value)) }
+    public var withMaskedCheck: Target.Label {
+        check.map { Target.Label(name: name, value: $0.isSecret ? Redaction.mask : Redaction.check(value)) } ?? self
+    }
 }
 
 extension TargetSet {

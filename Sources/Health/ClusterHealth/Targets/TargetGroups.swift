@@ -111,7 +111,7 @@ extension TargetSetOverview {
     }
 
     private func value(of name: String, at position: Int) -> String? {
-        targetSet.targets[position].label(name).map { Target.Label(name: name, value: $0).withMaskedCheck.value }
+        targetSet.targets[position].label(name).map { Target.Label(name: Target.Label.plainName(name), value: $0).withMaskedCheck.value }
     }
 
     /// The minimum size of a group. Two targets that are down may share a label by chance.

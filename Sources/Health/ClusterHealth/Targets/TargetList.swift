@@ -37,8 +37,8 @@ public struct TargetList: Equatable, Sendable {
         let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
         let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.targets : FeatureLevel.modules
         let levelWithoutChecks: UInt32 = sorted.contains { $0.proberNames != nil } ? FeatureLevel.probers : plainLevel
-        requiredLevel = sorted.contains(where: \.hasChecks) ? FeatureLevel.checks : levelWithoutChecks
-        awaitedLevel = requiredLevel
+        requiredLevel = max(levelWithoutChecks, sorted.lazy.map(\.levelOfChecks).max() ?? 0)
+        awaitedLevel = sorted.contains(where: \.isDNSLookup) ? max(requiredLevel, FeatureLevel.requests) : requiredLevel
     }
 
     public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }

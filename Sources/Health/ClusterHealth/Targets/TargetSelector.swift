@@ -27,8 +27,12 @@ public struct TargetSelector: Sendable {
 
 extension Target {
     /// The value of a label, or nil if the target lacks it. `wanted` is the label's name as the user wrote it, or as it is in the metrics.
+    ///
+    /// A secret check gives only its mask, so that no client can test a guess with a selector.
     public func label(_ wanted: String) -> String? {
-        func stored(_ name: String) -> String? { labels.first { $0.name == name }?.value }
+        func stored(_ name: String) -> String? {
+            labels.first { $0.name == name }.map { $0.check?.isSecret == true ? $0.withMaskedCheck.value : $0.value }
+        }
         if let value = stored(wanted) { return value }
         var candidate: String = Label.exportedName(wanted)
         guard candidate != wanted else { return nil }

@@ -37,8 +37,8 @@ public struct TargetSet: Equatable, Sendable {
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
     public private(set) var dependencies: Dependencies = Dependencies([])
     public private(set) var ownHolds: OwnHolds = OwnHolds([])
-    /// Whether some targets have `Target.Check` labels that probers ignore for now, because `requiredLevel` is below `FeatureLevel.checks`.
-    public private(set) var hasWaitingChecks: Bool = false
+    /// The highest `Target.levelOfChecks`.
+    private(set) var levelOfChecks: UInt32 = 0
 
     /// How many events are kept.
     public static let maximumEvents = 256
@@ -161,7 +161,7 @@ public struct TargetSet: Equatable, Sendable {
         groupsByProbers = ProberGroups(targets, isSetting: requiredLevel >= FeatureLevel.probers)
         dependencies = Dependencies(targets)
         ownHolds = OwnHolds(targets)
-        hasWaitingChecks = requiredLevel < FeatureLevel.checks && targets.contains(where: \.hasChecks)
+        levelOfChecks = targets.lazy.map(\.levelOfChecks).max() ?? 0
     }
 
     /// Forgets the digest of a node's target file, if that file matches the active list. The next file that the node reports then does not
@@ -225,7 +225,7 @@ public struct TargetSet: Equatable, Sendable {
 
     private func event(_ kind: TargetSetEvent.Kind, _ positions: [Int], at time: ClusterTime, _ wallTime: WallTime) -> TargetSetEvent? {
         guard let first = positions.first else { return nil }
-        var common = targets[first].labels
+        var common = targets[first].without { $0.isSecret && $0.isKnown(atRequiredLevel: requiredLevel) }.labels
         for position in positions.dropFirst() where !common.isEmpty { common.removeAll { !targets[position].labels.contains($0) } }
         // Drop the labels that every target in the target set has, because they do not distinguish the targets of this event.
         common.removeAll { label in targets.allSatisfy { $0.labels.contains(label) } }

@@ -29,7 +29,7 @@ struct AccessToken: Equatable, Sendable {
         guard (200..<300).contains(status) else { throw .malformed("status \(status)\(error)") }
         guard let token = fields["access_token"] else { throw .malformed("the response has no access_token\(error)") }
         let named: String = fields["token_type"] ?? "Bearer"
-        guard HeaderFields.isValue(token), HeaderFields.isToken(named) else { throw .malformed("the token cannot be sent in a header") }
+        guard HeaderFields.isValue(token), HeaderOption.isToken(named) else { throw .malformed("the token cannot be sent in a header") }
         value = Secret(token)
         type = named.lowercased() == "bearer" ? "Bearer" : named
         let given: Double = fields["expires_in"].flatMap { Double($0) } ?? 0

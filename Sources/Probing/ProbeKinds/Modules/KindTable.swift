@@ -21,6 +21,7 @@ enum KindTable {
         "http": ProbeModule(prober: "http", kind: HTTPProbe.builtIn),
         "icmp": ProbeModule(prober: "icmp", kind: ICMPProbe.builtIn),
         "tcp": ProbeModule(prober: "tcp", kind: TCPProbe.builtIn),
+        Target.dnsLookup: ProbeModule(prober: "dns", kind: DNSLookupProbe()),
         "ssh_banner": ProbeModule(prober: "tcp", kind: TCPProbe.sshBanner),
         "tls_connect": ProbeModule(prober: "tcp", kind: TCPProbe.tlsConnect),
         Target.Database.postgres.rawValue: ProbeModule(prober: "tcp", kind: DatabaseProbe(database: .postgres)),

@@ -42,10 +42,16 @@ public struct TargetModules {
         let kind: (any CheckedKind)? = module.kind as? any CheckedKind
         let usable: [Target.Label] = labels.filter { $0.check.map((kind?.usableChecks ?? []).contains) ?? false }
         let checks: TargetChecks = TargetChecks(usable)
-        let unusable: [String] = labels.filter { !usable.contains($0) }.map {
+        var unusable: [String] = labels.filter { !usable.contains($0) }.map {
             TargetChecks.error(ofStandIn: $0) ?? "the label \($0.name) has no effect on this \(module.prober) probe"
         }
+        if checks.request.method == "HEAD" {
+            unusable += usable.filter { [.body, .forbiddenBody, .json].contains($0.check) }.map {
+                "the label \($0.name) sees an empty body, because \(Target.Check.method.rawValue) is HEAD"
+            }
+        }
         func refusal(_ reason: String) -> Checked { (.failure(ModuleUnavailable(isDefined: true, description: reason)), unusable) }
+        if isImported, let error = labels.compactMap(TargetChecks.error(ofImporting:)).first { return refusal(error) }
         // A bad check makes only an imported target unusable. Files and `watch apply` refuse bad values, so any other target got its value
         // from an old store, in which it was an ordinary label.
         if isImported, let error = checks.errors.first { return refusal(error) }
@@ -55,7 +61,8 @@ public struct TargetModules {
             return refusal("an imported target cannot set \(Target.Check.skipsVerification.rawValue) for a module with credentials")
         }
         let changed: ProbeModule = ProbeModule(
-            prober: module.prober, kind: kind?.applying(checks) ?? module.kind, timeout: module.timeout, secrets: module.secrets)
+            prober: module.prober, kind: kind?.applying(checks) ?? module.kind, timeout: module.timeout,
+            secrets: module.secrets + checks.request.secrets)
         return (.success(changed), unusable + checks.errors.map { "a check is ignored, because " + $0 })
     }
 }

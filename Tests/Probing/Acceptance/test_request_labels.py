@@ -1,0 +1,93 @@
+"""The labels `quorum_method`, `quorum_request_body` and `quorum_headers`, against nginx."""
+
+import json
+import os
+import subprocess
+
+import pytest
+from labelled_servers import Shop, write_groups
+
+BODY = '{"query":\r\n  "Grüße"}\n'
+MODULES = {"modules": {
+    "plain": {"prober": "http"},
+    "own": {"prober": "http", "http": {"method": "PUT", "body": "own", "headers": {"X-Token": "old", "X-Kept": "1"},
+                                       "http_headers": {"X-Team": {"values": ["old"]}}}},
+    "written": {"prober": "http", "http": {"method": "POST", "body": BODY, "headers": {"X-Token": "hush", "Content-Type": "text/x"}}},
+}}
+POST = {"method": "post", "request_body": BODY, "headers": "x-token:hush\r\n\nContent-Type: text/x\n"}
+
+
+@pytest.fixture(scope="module")
+def shop(stack, tmp_path_factory):
+    return Shop(stack, tmp_path_factory.mktemp("shop"), "hush")
+
+
+@pytest.fixture
+def probe(binary, tmp_path, shop):
+    def run(url, module="http_2xx", **labels):
+        (tmp_path / "modules.yml").write_text(json.dumps(MODULES))
+        words = [f"--label=quorum_{key}={value}" for key, value in labels.items()]
+        return subprocess.run([binary, "probe", url, f"--module={module}", "--timeout=60s", "--probe.config-file=modules.yml", *words],
+                              cwd=tmp_path, capture_output=True, text=True, timeout=150,
+                              env=os.environ | {"SSL_CERT_FILE": str(shop.authority)})
+    return run
+
+
+@pytest.mark.parametrize(("path", "expected"), [
+    ("/", ("POST", "hush", "text/x", BODY)), ("/307", ("POST", "hush", "text/x", BODY)), ("/302", ("GET", "hush", None, "")),
+    ("/away", ("POST", None, "text/x", "")),
+])
+def test_the_labels_send_what_a_module_sends(probe, shop, path, expected):
+    for module, labels in ("written", {}), ("plain", POST), ("http_2xx", POST):
+        shop.requests.clear()
+        result = probe(shop.url + path, module, **labels)
+        assert {(method, headers["X-Token"], headers["Content-Type"], body) for method, headers, body in shop.requests} == {expected}
+        assert result.returncode == (path == "/away"), result.stdout + result.stderr
+
+
+def test_a_label_replaces_only_what_it_names(probe, shop):
+    assert probe(shop.url, "own", headers="X-TOKEN: hush\nx-team: new").returncode == 0
+    method, headers, body = shop.requests[-1]
+    assert (method, body, headers["X-Kept"], headers.get_all("X-Team")) == ("PUT", "own", "1", ["new"])
+
+
+@pytest.mark.parametrize("module", ["http_2xx", "plain"])
+def test_host_is_also_the_name_for_tls(probe, shop, module):
+    assert probe(shop.secure_url, module, headers="X-Token: hush").returncode == 1
+    assert probe(shop.secure_url, module, headers="X-Token: hush\nHost: shop.example").returncode == 0
+    assert shop.requests[-1][1].get_all("Host") == ["shop.example"]
+
+
+def test_a_body_check_with_head_is_refused(binary, tmp_path, shop):
+    write_groups(tmp_path / "targets.json", (shop.url, {"module": "http", "quorum_method": "HEAD", "quorum_body_not": "error"}))
+    result = subprocess.run([binary, "check-config", "--watch.file=targets.json"], cwd=tmp_path, capture_output=True, text=True,
+                            timeout=150)
+    assert result.returncode == 2 and "sees an empty body" in result.stdout + result.stderr
+
+
+def test_a_new_token_keeps_the_name_and_the_history(cleanup, tmp_path, start_cluster):
+    shop, file, body = Shop(cleanup, tmp_path, "second"), tmp_path / "targets.json", "line\n" * 1_638 + "\r\n"
+
+    def write(token):
+        labels = {"module": "http", "quorum_headers": f"X-Token: {token}"}
+        write_groups(file, (shop.url, labels), (shop.url, labels | {"quorum_method": "POST", "quorum_request_body": body}))
+
+    def starts(node):
+        return [[one["start"] for one in json.loads(cluster.succeed("watch", "show", name, "--json", name=node))["history"]["outages"]]
+                for name in names]
+    write("first")
+    cluster, names = start_cluster("--watch.file=targets.json", "--watch.interval=500ms"), [shop.url, f"{shop.url}#POST"]
+    cluster.wait_for(dict.fromkeys(names, "down"))
+    history = starts("a")
+    write("second")
+    cluster.kill("c")
+    cluster.start("c")
+    for node in "abc":
+        cluster.wait_for(dict.fromkeys(names, "up"), name=node)
+        assert all(history) and starts(node) == history
+    assert len(body) == 8_192 and {one[2] for one in list(shop.requests) if one[0] == "POST"} == {body}
+
+    cluster.succeed("watch", "export", "--output=exported.yml")
+    assert "changes nothing" in cluster.succeed("watch", "apply", "exported.yml")
+    cluster.succeed("backup", "backup.bin")
+    assert (tmp_path / "backup.bin").read_bytes().split(b"\n")[1] == b"13", "the required level"
