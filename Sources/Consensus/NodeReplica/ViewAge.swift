@@ -97,7 +97,15 @@ struct ViewAge: Sendable {
     var lastViewAt: MonotonicInstant? { lastView?.at }
 
     /// Whether this process can measure the time since the last round on its monotonic clock.
-    var measuresGaps: Bool { lastView?.isReliable == true }
+    private var measuresGaps: Bool { lastView?.isReliable == true }
+
+    /// Whether this process's monotonic clock vouches for the time since the last round. Right after a start, that clock is too rough to
+    /// measure the time, but it can confirm the wall clocks. Otherwise an early change of leader would look like a second power cut.
+    func vouchesForGap(after view: ClusterHealthView, at moment: Moment) -> Bool {
+        guard !measuresGaps, let lastView, let lastRound = view.wallTime else { return measuresGaps }
+        let elapsed: Int64 = (moment.monotonic - lastView.at).wholeNanoseconds / 1_000_000
+        return (moment.wall.milliseconds &- lastRound.milliseconds &- elapsed).magnitude <= MajorityClock.toleranceMilliseconds
+    }
 
     /// The maximum age of a view that this node may serve as the leader.
     var serveLimit: Duration { pace.serveLimit(usual: usualServeLimit) }

@@ -195,6 +195,18 @@ extension ClusterHealthView {
         #expect(site.maintained == 1)
     }
 
+    @Test func `a change of leader right after a boot is no second power cut`() throws {
+        var site = try Site()
+        site.cutPower(for: 3 * day)
+        site.setClocks(-30 * minute - 3 * day)
+        for id in site.ids { try site.cluster.restart(id, number: 2) }
+        for _ in 0..<500 where site.error != -3 * 24 * 60 - 30 { _ = site.cluster.run(for: .milliseconds(20)) }
+        site.makeLeader(try #require(site.ids.first { $0 != site.leader }))
+        site.setClocks(0)
+        site.run(seconds: 5)
+        #expect(abs(site.history.noData - 3 * day) < minute && abs(Int64(site.view.unwatchedMilliseconds) - 3 * day) < minute)
+    }
+
     @Test(arguments: [1, 3] as [UInt64], [[true, true], [true, false], [false, true], [false, false]])
     func `clocks that visit next year lose nothing`(voters: UInt64, reboots: [Bool]) throws {
         var site = try Site(voters: voters)
