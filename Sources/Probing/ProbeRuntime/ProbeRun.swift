@@ -59,6 +59,8 @@ public final class ProbeRun {
     /// The instant from which the timeouts are measured, in nanoseconds.
     var clockStart: Int64
     var connections: Int = 0
+    /// See `ProbeResult.hasOpenedStream`.
+    public var hasOpenedStream: Bool = false
     var waitsForShared: Bool = false
 
     private var began: Int64
@@ -236,6 +238,7 @@ public final class ProbeRun {
         phases = phases.dropLast() + shared.phases
         phaseBegan = loop.now
         tls = shared.tls
+        hasOpenedStream = shared.hasOpenedStream
         finish(shared.outcome, shared.detail, doubt: shared.doubt)
     }
 
@@ -275,6 +278,7 @@ public final class ProbeRun {
         result.traffic = traffic
         result.isBlemish = isBlemish
         result.doubt = doubt
+        result.hasOpenedStream = hasOpenedStream && !speaksToProxy
         trial = nil
         race = nil
         result.loginObstacle = loginObstacle

@@ -91,9 +91,20 @@ extension Prober {
     /// - Complexity: O(log n)
     public func count(_ outcome: ResultCounter.Outcome, of target: TargetID, in counter: inout ResultCounter, at now: MonotonicInstant) {
         guard let position = ids.position(of: target) else { return }
-        let probed: Probed = targets[position]
-        let wasPaused: Bool = probed.began < probed.anewSince && probed.isOverlong(at: now, defaultInterval: interval)
-        let touchesMaintenance: Bool = probed.isInMaintenance || probed.releasedAt.map { probed.began < $0 } == true
-        counter.count(wasPaused || touchesMaintenance ? .noResult : outcome, of: probed, at: now)
+        counter.count(isUndisturbed(at: position, now) ? outcome : .noResult, of: targets[position], at: now)
+    }
+
+    /// Whether the target's latest probe has run outside maintenance, and without a pause of this process. Call this as `count`.
+    ///
+    /// - Complexity: O(log n)
+    public func isUndisturbed(_ target: TargetID, at now: MonotonicInstant) -> Bool {
+        ids.position(of: target).map { isUndisturbed(at: $0, now) } ?? false
+    }
+
+    private func isUndisturbed(at position: Int, _ now: MonotonicInstant) -> Bool {
+        let began: MonotonicInstant = targets[position].began
+        let wasPaused: Bool = began < targets[position].anewSince && targets[position].isOverlong(at: now, defaultInterval: interval)
+        let touchesMaintenance: Bool = targets[position].isInMaintenance || targets[position].releasedAt.map { began < $0 } == true
+        return !wasPaused && !touchesMaintenance
     }
 }

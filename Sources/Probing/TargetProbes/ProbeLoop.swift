@@ -27,6 +27,8 @@ public final class ProbeLoop: Sendable {
         public var countsResults: Bool = false
         /// Whether the cluster has ever had a target up, which decides about a `FailureDoubt`. It must not block.
         public var hasBeenUp: @Sendable (TargetID) -> Bool = { _ in true }
+        /// Gets each probe that counts for response times. It must not block.
+        public var counted: (@Sendable (TargetID, CountedProbe) -> Void)?
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
         /// Called when one address, or gzip, begins to fail for a target that is up, and when it works again. The callback must not block.

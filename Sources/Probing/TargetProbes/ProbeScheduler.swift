@@ -147,7 +147,10 @@ final class ProbeScheduler {
                 facts.needsFallback = survey.needsFallback
                 facts.knowsAllAddresses = survey.isComplete
             }
-            prober.ended(target, latest.result.problem, facts: facts, at: now)
+            let isRegular: Bool = prober.ended(target, latest.result.problem, facts: facts, at: now)
+            if isRegular, let counted = latest.result.counted, prober.isUndisturbed(target, at: now) {
+                owner.settings.counted?(target, counted)
+            }
             return
         }
         if let notice = ProbeNotice(obstacle), notices.admits(notice, at: now) { owner.notice(notice) }

@@ -81,7 +81,11 @@ private struct Server {
 }
 
 extension ProbeRun {
-    func failAsHanging() { fail(DatabaseProblem.hangs, "the server accepted the connection, but did not respond in time") }
+    func failAsHanging() {
+        // A probe that has waited for a shared login has no connection of its own.
+        hasOpenedStream = true
+        fail(DatabaseProblem.hangs, "the server accepted the connection, but did not respond in time")
+    }
 
     fileprivate func succeedWithoutPool() {
         succeed(note: "the server behind the pooler responds, but refuses the pool for this probe; see docs/databases.md", doubt: .ownPool)

@@ -11,6 +11,8 @@ public struct ProbeResult: Sendable {
     public internal(set) var isTrial: Bool = false
     /// Whether the failure is one that browsers overlook, such as a damaged end of a compressed body.
     var isBlemish: Bool = false
+    /// Whether the probe got a connection to the target. UDP, ICMP and a tunnel that a proxy has not opened yet are none.
+    var hasOpenedStream: Bool = false
     public var loginObstacle: LoginObstacle?
     /// Set for a failure that may concern only this prober.
     public internal(set) var doubt: FailureDoubt?
@@ -61,6 +63,16 @@ public struct ProbeResult: Sendable {
     public var problem: TargetProblem? { if case .failure(let problem) = outcome { problem } else { nil } }
     public var obstacle: ProbeObstacle? { if case .noResult(let obstacle) = outcome { obstacle } else { nil } }
     public var age: Duration { .nanoseconds(MonotonicClock.now - ended.nanoseconds) }
+
+    /// How the probe counts for response times, if it is a regular one. Nil if it has no result, or has only tried an alternative.
+    public var counted: CountedProbe? {
+        switch outcome {
+        case _ where isTrial: nil
+        case .noResult: nil
+        case .success: .success(duration)
+        case .failure(let problem): problem.kind == .silent && hasOpenedStream ? .timeout(duration) : .failure
+        }
+    }
 
     /// The result without the phase in which the probe ended.
     public var withoutLastPhase: ProbeResult {

@@ -103,6 +103,7 @@ final class Dialer {
         waiting = []
         for other in attempts where other !== socket { other.close() }
         run.connections += 1
+        run.hasOpenedStream = true
         if !run.speaksToProxy { run.dialled = socket.address }
         let connection = ProbeConnection(socket, error: code)
         connection.handle(events) { then(connection) }

@@ -36,6 +36,7 @@ extension ProbeRun {
             guard code == 0 else { return fail(TargetProblem(.unreachable), systemReason(code)) }
             try socket.watch(isStream: true)
             connections += 1
+            hasOpenedStream = true
             let connection = ProbeConnection(socket, error: 0)
             connection.handle(.write) { then(connection) }
         } catch {
