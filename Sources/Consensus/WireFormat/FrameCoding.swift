@@ -33,6 +33,7 @@ public enum FrameCoding {
             wire.timeline.sequence = part.sequence
             wire.timeline.reply = part.isReply
             wire.timeline.content = part.content
+            wire.timeline.topic = part.topic
         case .moves(let moves): wire.moves.moves = moves.map(wireMove)
         case .padding(let count): wire.padding = [UInt8](repeating: 0, count: count)
         }
@@ -63,7 +64,7 @@ public enum FrameCoding {
         case .measurementReply(let reply): return .measurementReply(sequence: reply.sequence, try readMeasurement(reply))
         case .timeline(let part):
             try checkedCount(part.content.count, "timeline.content", limit: TimelineFrame.maximumBytes)
-            return .timeline(TimelineFrame(sequence: part.sequence, isReply: part.reply, content: part.content))
+            return .timeline(TimelineFrame(sequence: part.sequence, isReply: part.reply, content: part.content, topic: part.topic))
         case .moves(let list):
             try checkedCount(list.moves.count, "moves.moves", limit: WireLimits.nodes)
             return .moves(try list.moves.map(readMove))

@@ -44,6 +44,9 @@ public enum FeatureLevel {
     /// From this level on, probers know `Target.dnsLookup`, and the checks that shape a request, such as `quorum_headers`.
     public static let requests: UInt32 = 13
 
+    /// From this level on, a node tells its response times to the others. No log entry requires this level.
+    public static let responseTimes: UInt32 = 13
+
     /// The level of this program.
     public static let own: UInt32 = majorityTime
 }

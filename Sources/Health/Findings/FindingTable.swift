@@ -19,6 +19,8 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case memoryLow = "memory_low"
     case clockDiffers = "clock_differs"
     case recordFailing = "record_failing"
+    case responseTimesFailing = "response_times_failing"
+    case responseTimesDamaged = "response_times_damaged"
     case proberImpaired = "prober_impaired"
     case proberNotReady = "prober_not_ready"
     case resolverFailing = "resolver_failing"
@@ -140,6 +142,15 @@ extension Finding {
                 scope: .member, title: "The record of events on \(subject) is not written.",
                 advice: "The monitoring is not affected. Make room, or delete a damaged events.sqlite.",
                 inquiry: "The node's log has the cause.", lingeringSeconds: 30, explainedBy: [.diskLow])
+        case .responseTimesFailing:
+            FindingRow(
+                scope: .member, title: "The response times of \(subject) are not stored.",
+                advice: "The monitoring is not affected. Make room on its disk, or check response-times.sqlite.",
+                inquiry: "The node's log has the cause.", lingeringSeconds: 30, explainedBy: [.diskLow])
+        case .responseTimesDamaged:
+            FindingRow(
+                scope: .member, title: "The earlier response times of \(subject) are lost, because their file was damaged.",
+                advice: "The monitoring is not affected. Check its disk, and delete response-times.sqlite.damaged.", lingeringSeconds: 30)
         case .certificateExpiring:
             FindingRow(
                 scope: .member, title: "A certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",

@@ -19,14 +19,17 @@ public struct ResourceLimits: Equatable, Sendable {
             .compactMap(\.self)
     }
 
+    /// Whether the disk would still not be low with `bytes` more on it.
+    public func hasRoom(for bytes: UInt64, on disk: HealthSample.Filesystem, isPooled: Bool) -> Bool {
+        var fuller: HealthSample.Filesystem = disk
+        fuller.availableBytes -= min(bytes, disk.availableBytes)
+        return fuller.availableBytes > 0 && !isLow(fuller, isPooled: isPooled)
+    }
+
     private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
-        // Assume a minimum size for a pooled filesystem. It reports the size of its own data plus the pool's free space, so with little
-        // data it would show a high percentage of free space until the pool is full. Checking only `diskMebibytes` is no solution, because
-        // a ZFS dataset with a small quota would always be below that limit.
-        let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? Self.smallestPoolBytes : 0)
-        let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
-        if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {
-            let limit: String = "\(diskPercent) % " + (size > disk.sizeBytes ? "of 1 GiB" : "and \(Words.number(diskMebibytes)) MiB")
+        if isLow(disk, isPooled: headroom.isPooled) {
+            let isSmallPool: Bool = headroom.isPooled && disk.sizeBytes < Self.smallestPoolBytes
+            let limit: String = "\(diskPercent) % " + (isSmallPool ? "of 1 GiB" : "and \(Words.number(diskMebibytes)) MiB")
             return Finding(.diskLow, of: member, cause: "\(disk.mountpoint) has less than \(limit) free")
         }
         guard diskMebibytes > 0, headroom.inodes.isUnder(percent: diskPercent), headroom.inodes.available < Self.ampleInodes else {
@@ -34,6 +37,15 @@ public struct ResourceLimits: Equatable, Sendable {
         }
         return Finding(
             .diskLow, of: member, names: ["inodes"], cause: "\(disk.mountpoint) has less than \(diskPercent) % of its inodes free")
+    }
+
+    private func isLow(_ disk: HealthSample.Filesystem, isPooled: Bool) -> Bool {
+        // Assume a minimum size for a pooled filesystem. It reports the size of its own data plus the pool's free space, so with little
+        // data it would show a high percentage of free space until the pool is full. Checking only `diskMebibytes` is no solution, because
+        // a ZFS dataset with a small quota would always be below that limit.
+        let size: UInt64 = max(disk.sizeBytes, isPooled ? Self.smallestPoolBytes : 0)
+        let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
+        return space.isUnder(percent: diskPercent) && disk.availableBytes >> 20 < diskMebibytes
     }
 
     private func memoryFinding(_ resources: HealthSample.Resources, _ headroom: Headroom, of member: String) -> Finding? {

@@ -1,5 +1,5 @@
 import ClusterHealth
-import Findings
+public import Findings
 import Glibc
 import SystemIO
 
@@ -42,6 +42,18 @@ struct FilesystemSpace {
         }
         defer { unsafe free(resolved) }
         return unsafe Array(UnsafeBufferPointer(start: resolved, count: strlen(resolved) + 1))
+    }
+}
+
+extension ResourceLimits {
+    /// Whether a directory's disk would still not be low with `bytes` more on it. This can block. A disk of unknown size has room.
+    public func hasRoom(for bytes: UInt64, in directory: String) -> Bool {
+        do {
+            let space: FilesystemSpace = try FilesystemSpace.measure(folder: directory, procRoot: "/proc")
+            return space.filesystem.sizeBytes == 0 || hasRoom(for: bytes, on: space.filesystem, isPooled: space.isPooled)
+        } catch {
+            return true
+        }
     }
 }
 

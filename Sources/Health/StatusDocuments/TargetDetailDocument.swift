@@ -28,12 +28,18 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var history: HistoryDocument?
     /// The next plan or recurring window that will cover the target or node.
     public var planned: PlannedMaintenanceDocument?
+    /// The probers that have no `responseTimes` because they could not tell them. Absent if there is none.
+    public var missingProbers: [MissingProberDocument]?
+    /// True if the response times include the demo's example data, and otherwise absent.
+    public var isExample: Bool?
 
     enum CodingKeys: String, CodingKey {
         case kind, target, module, probers, traffic, checks, hint, hold, history, planned, fallback
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"
+        case missingProbers = "missing_probers"
+        case isExample = "example"
         case certificateNote = "certificate_note"
         case certificateExpires = "certificate_expires"
     }
@@ -83,6 +89,8 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var response: [String]?
     /// The result for each IP address. Present only if the target's host, or a host that it redirects to, has several addresses.
     public var addresses: [Address]?
+    /// This prober's last 24 hours. Absent if no probe has counted.
+    public var responseTimes: ResponseTimesDocument?
 
     public struct Address: Codable, Equatable, Sendable {
         public var address: String
@@ -141,6 +149,7 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case name, result, reason, detail, phases, recent, response, addresses
         case lastFailure = "last_failure"
+        case responseTimes = "response_times"
         case ageSeconds = "age_seconds"
         case latencySeconds = "latency_seconds"
         case certificateNote = "certificate_note"

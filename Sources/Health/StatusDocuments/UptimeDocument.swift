@@ -29,6 +29,10 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var longestOutages: [Outage]?
     /// How many targets had an outage in this period that the history no longer describes in detail.
     public var targetsWithLostOutages: Int?
+    /// The probers whose response times the rows lack. Absent if there is none.
+    public var missingProbers: [MissingProberDocument]?
+    /// True if the response times include the demo's example data, and otherwise absent.
+    public var isExample: Bool?
 
     /// An outage of one target, or of several targets that were down together for the same reason.
     public struct Outage: Codable, Equatable, Sendable {
@@ -58,11 +62,14 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         public var latencySeconds: Double?
         /// The target's last 24 hours. Present only on request.
         public var lastDay: LastDayDocument?
+        /// The median of the target's probers. Absent if no probe has counted, and if the query has `probers=false`.
+        public var responseTimes: ResponseTimesDocument?
 
         enum CodingKeys: String, CodingKey {
             case name, targets, uptime, title
             case latencySeconds = "latency_seconds"
             case lastDay = "last_day"
+            case responseTimes = "response_times"
         }
 
         public init(name: String, targets: Int? = nil, uptime: UptimeTotalsDocument) {
@@ -76,6 +83,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         case window, from, to, total, uptime, targets, group, groups, nodes
         case longestOutages = "longest_outages"
         case targetsWithLostOutages = "targets_with_lost_outages"
+        case missingProbers = "missing_probers"
+        case isExample = "example"
         case periodSeconds = "period_seconds"
         case coveredSeconds = "covered_seconds"
         case ageSeconds = "age_seconds"

@@ -12,10 +12,9 @@ import json
 import subprocess
 import time
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
-from preload import preloaded
+from preload import set_clocks, shifting_clocks
 from programs import eventually, free_addresses
 
 HOUR = 3600
@@ -27,16 +26,12 @@ class Site:
 
     def __init__(self, start_cluster, directory, names):
         self.directory = directory
-        launcher = preloaded(Path(__file__).with_name("shifted_clock.c"), directory)
         (directory / "targets.yml").write_text(json.dumps([{"targets": free_addresses(1), "labels": {"member": "dead"}}]))
-        self.cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=1s", names=names,
-                                     launcher=lambda name: [*launcher, f"CLOCK_FILE={name}.clock"])
+        self.cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=1s", names=names, launcher=shifting_clocks(directory))
         self.cluster.wait_for({"dead": "down"})
 
     def set_clocks(self, names, seconds):
-        for name in names:
-            (self.directory / "next.clock").write_text(str(seconds))
-            (self.directory / "next.clock").rename(self.directory / f"{name}.clock")
+        set_clocks(self.directory, names, seconds)
 
     def reboot(self, **clocks):
         for name in clocks:

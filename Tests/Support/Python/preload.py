@@ -1,6 +1,7 @@
 """Small C libraries that stand between a program and the C library."""
 
 import subprocess
+from pathlib import Path
 
 
 def preloaded(source, directory):
@@ -8,3 +9,16 @@ def preloaded(source, directory):
     library = directory / f"{source.stem}.so"
     subprocess.run(["clang", "-shared", "-fPIC", "-O", "-o", library, source], check=True)
     return ["env", f"LD_PRELOAD={library}"]
+
+
+def shifting_clocks(directory):
+    """A launcher for a `Cluster` in `directory`, whose nodes' wall clocks `set_clocks` can move."""
+    words = preloaded(Path(__file__).with_name("shifted_clock.c"), directory)
+    return lambda name: [*words, f"CLOCK_FILE={name}.clock"]
+
+
+def set_clocks(directory, names, seconds):
+    """Puts these nodes' clocks so many seconds ahead of the true time."""
+    for name in names:
+        (directory / "next.clock").write_text(str(round(seconds)))
+        (directory / "next.clock").rename(directory / f"{name}.clock")

@@ -16,7 +16,7 @@ enum Architecture {
         "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
         "CEpoll": ["EventLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
         "CRE2": ["RegularExpressions"], "CNghttp2": ["ProbeHTTP"], "CRequestParser": ["MetricsServer"], "CSockets": ["Streams"],
-        "CSQLite": ["SQLite"], "SQLite": ["LogStorage", "EventRecord"], "CYaml": ["DocumentFiles"], "CSHA256": ["ClusterHealth"],
+        "CSQLite": ["SQLite"], "SQLite": ["LogStorage", "EventRecord", "ResponseHistory"], "CYaml": ["DocumentFiles"], "CSHA256": ["ClusterHealth"],
         "Protobuf": ["WireFormat", "ProbeKinds"],
         "CommandParsing": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
         "CTLS": ["TLS"], "TLS": ["Streams", "ProbeRuntime", "ClusterTransport", "MetricsServer", "WebSecurity"],

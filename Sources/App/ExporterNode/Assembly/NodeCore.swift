@@ -9,6 +9,7 @@ import NodeReplica
 import ProbeEndpoint
 import ProbeRuntime
 import RaftCore
+import ResponseHistory
 import TargetProbes
 import WireFormat
 
@@ -21,6 +22,8 @@ struct NodeCore {
     let driver: NodeDriver
     let transport: ClusterTransport
     let watcher: TargetWatcher
+    /// The response times of the present hour.
+    let tally: ResponseTally = ResponseTally()
     let modules: ActiveModules
     /// The targets that were in the store at startup. Nil if the node does not serve `/probe`, if the store is new or has a bad entry, or
     /// if no target has `quorum_probers`.
@@ -63,6 +66,7 @@ struct NodeCore {
             onEvent: { driver.handle($0) })
         var probeSettings = try Exporter.probeSettings(configuration, own: own, events: events)
         probeSettings.hasBeenUp = { driver.snapshot.view.hasBeenUp($0) }
+        probeSettings.counted = { [tally] in tally.add($1, of: $0) }
         watcher = TargetWatcher(probeSettings, logger: logger) { report in executor.execute { driver.received(report) } }
         modules = ActiveModules(path: configuration.moduleFile, logger: logger) { [watcher] in watcher.use($0) }
         try modules.reload()

@@ -13,6 +13,8 @@ extension NodeParts {
             // Only the driver stops after the recorder, so the record has the last events of all other services.
             record,
             TransportService(transport: core.transport),
+            // The history stops after the probes, so it has their last results.
+            responseRecorder,
             WatcherService(watcher: core.watcher),
             WaitingService(driver: driver, logger: logger),
             driver.events.map { LostStoreService(driver: driver, inbox: $0) },
@@ -22,7 +24,7 @@ extension NodeParts {
             try ports.adminServer(),
             reload,
             setup,
-            timeline,
+            answers,
             files.targets,
             files.modules,
             files.maintenance,

@@ -32,6 +32,9 @@ struct NodeParts {
     /// Records events for the timeline. Nil if event recording is turned off.
     let record: EventRecorder?
     let timeline: TimelineExchange
+    let responseRecorder: ResponseRecorder
+    let responseTimes: ResponseTimeSource
+    let answers: PeerAnswerService
 
     init(_ configuration: NodeConfiguration, core: NodeCore, log: NodeLog, reloader: Reloader) throws {
         let driver = core.driver
@@ -69,11 +72,14 @@ struct NodeParts {
             windows: windows,
             servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board, sendsWarnings: alerts?.settings.sendsWarnings,
             setup: setup, findings: findings)
+        let questions: PeerQuestions = PeerQuestions(driver: driver, logger: logger)
+        responseRecorder = ResponseRecorder(configuration, tally: core.tally, driver: driver, findings: findings)
+        responseTimes = ResponseTimeSource(driver: driver, recorder: responseRecorder, questions: questions)
         webRoutes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,
             telemetryPath: configuration.web.telemetryPath, leadershipCheckBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency, polledSources: configuration.prometheus.servers,
-            silences: silences?.board, holds: configuration.holds)
+            silences: silences?.board, holds: configuration.holds, responseTimes: responseTimes)
         thresholds = try ThresholdCheck(configuration)
 
         record = driver.events.map { [documents, findings] inbox in
@@ -81,6 +87,12 @@ struct NodeParts {
                 findings.report([problem.map { Finding(.recordFailing, of: member, cause: $0) }], from: "record")
             }
         }
-        timeline = TimelineExchange(driver: driver, recorder: record, logger: logger)
+        timeline = TimelineExchange(driver: driver, recorder: record, questions: questions, logger: logger)
+        answers = PeerAnswerService(questions: questions) { [timeline, responseTimes] topic, request in
+            switch topic {
+            case .events: try await timeline.answer(request)
+            case .responseTimes: await responseTimes.answer(request)
+            }
+        }
     }
 }

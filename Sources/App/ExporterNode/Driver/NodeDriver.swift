@@ -24,7 +24,7 @@ actor NodeDriver {
     var relapses: RelapseLog = RelapseLog()
     /// The inbox for timeline events. Nil if event recording is turned off.
     nonisolated let events: EventInbox?
-    /// The received frames for the `TimelineExchange`, each with the member that sent it.
+    /// The received frames for `PeerQuestions`, each with the member that sent it.
     nonisolated let timelineFrames:
         (stream: AsyncStream<(TimelineFrame, NodeID)>, continuation: AsyncStream<(TimelineFrame, NodeID)>.Continuation) =
             AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(64))

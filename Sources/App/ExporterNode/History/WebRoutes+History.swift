@@ -3,6 +3,7 @@ import ClusterHealth
 import MetricsServer
 import NodeReplica
 import RaftCore
+import ResponseHistory
 import StatusDocuments
 import ViewDocuments
 import WatchList
@@ -11,10 +12,11 @@ extension WebRoutes {
     /// How long a request waits for the other probers.
     private static let measurementTimeout = Duration.seconds(1)
 
-    /// The routes for a target's details and for uptime. Every node serves them from its own copy of the view.
+    /// The routes for a target's details, its response times, and uptime. Every node serves them from its own copy of the view.
     var historyRoutes: [Route] {
         [
             Route(.get, "/api/v1/target", handler: detail),
+            Route(.get, "/api/v1/response-times", handler: chart),
             Route(.get, "/api/v1/uptime", workload: workloadOfTargets, handler: filtered(uptime)),
             Route(.get, "/api/v1/grid", handler: filtered(grid)),
         ]
@@ -29,11 +31,8 @@ extension WebRoutes {
         let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
-            let id = documents.reader.reading(of: view)[position].id
             let asksProbers = request.queryValue("probers") != "false"
-            let probers: [NodeID] = view.probers(ofTargetAt: position).voters
-            let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil
-            document = documents.detail(ofTargetAt: position, view, measurements)
+            document = asksProbers ? await detailWithProbers(ofTargetAt: position, view) : documents.detail(ofTargetAt: position, view, nil)
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)
         } else {
@@ -48,7 +47,41 @@ extension WebRoutes {
         return try json(document)
     }
 
-    private func uptime(_ request: WebRequest, _ question: TargetsQuestion) throws -> WebResponse {
+    /// Asks the probers for their latest probes and for their last 24 hours, both at once.
+    private func detailWithProbers(ofTargetAt position: Int, _ view: ClusterHealthView) async -> TargetDetailDocument {
+        let lastDay: Task<CollectedResponses?, Never> = Task {
+            await responseTimes?.collect(
+                [position], in: view, ranges: [Hours(last: .day, at: driver.wall)], within: Self.measurementTimeout)
+        }
+        let id: TargetID = documents.reader.reading(of: view)[position].id
+        let probers: [NodeID] = view.probers(ofTargetAt: position).voters
+        var document: TargetDetailDocument = documents.detail(
+            ofTargetAt: position, view, await driver.measurements(of: id, by: probers, within: Self.measurementTimeout))
+        if let responses = await lastDay.value { document.add(responses) }
+        return document
+    }
+
+    private func chart(_ request: WebRequest) async throws -> WebResponse {
+        guard let name = request.queryValue("name") else { return try badRequest("name is missing") }
+        let text: String = request.queryValue("for") ?? UptimeWindow.day.rawValue
+        guard let window = UptimeWindow(rawValue: text) else {
+            return try badRequest("for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
+        }
+        let view: ClusterHealthView = driver.snapshot.view
+        let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
+        let meant: [Int] = titles.positions(meantBy: name, in: view)
+        guard meant.count == 1, let responseTimes else {
+            let message: String =
+                titles.ambiguity(of: name, meant) ?? "no target is called \"\(name.published)\"; \(titles.advice(for: name))"
+            return try json(ErrorDocument(error: "not_found", message: message), status: 404)
+        }
+        let wall: WallTime = driver.wall
+        let ranges: [Hours] = Hours.steps(of: window, at: wall) + [Hours(last: window, at: wall)]
+        return try json(
+            documents.chart(ofTargetAt: meant[0], view, window: window, await responseTimes.collect(meant, in: view, ranges: ranges)))
+    }
+
+    private func uptime(_ request: WebRequest, _ question: TargetsQuestion) async throws -> WebResponse {
         let period: UptimePeriod = try UptimePeriod(query: request.queryValue)
         let sort: String = request.queryValue("sort") ?? UptimeOrder.Key.uptime.rawValue
         guard let key = UptimeOrder.Key(rawValue: sort) else {
@@ -60,6 +93,10 @@ extension WebRoutes {
         guard var document = documents.uptime(snapshot.view, question, period: period, order: order, listsOutages: listsOutages) else {
             let message = "there is no uptime history yet: it starts once the cluster has a leader"
             return try json(ErrorDocument(error: "no_history", message: message), status: 503)
+        }
+        if request.queryValue("probers") != "false", !document.targets.isEmpty, let responseTimes {
+            let positions: [Int] = documents.positions(of: document.targets, in: snapshot.view)
+            document.add(await responseTimes.collect(positions, in: snapshot.view, ranges: [period.hours(at: driver.wall)]))
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness(of: snapshot)
         return try json(document)
@@ -73,11 +110,11 @@ extension WebRoutes {
     }
 
     private func filtered(
-        _ respond: @escaping @Sendable (WebRequest, TargetsQuestion) throws -> WebResponse
-    ) -> @Sendable (WebRequest) throws -> WebResponse {
+        _ respond: @escaping @Sendable (WebRequest, TargetsQuestion) async throws -> WebResponse
+    ) -> @Sendable (WebRequest) async throws -> WebResponse {
         { request in
             do {
-                return try respond(request, TargetsQuestion(request.query))
+                return try await respond(request, TargetsQuestion(request.query))
             } catch let error as TargetsQuestion.RequestError {
                 return try badRequest(error.text)
             }

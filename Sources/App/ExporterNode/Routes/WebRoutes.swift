@@ -30,6 +30,7 @@ struct WebRoutes: Sendable {
     let polledSources: [String]
     let silences: SilenceBoard?
     let holds: PageHolds
+    var responseTimes: ResponseTimeSource?
     let latencyNames: TargetLabelCache<TargetLatency.Name> = TargetLabelCache { TargetLatency.Name($0.name) }
     let detailNames: TargetLabelCache<TargetDetail.Name> = TargetLabelCache { TargetDetail.Name($0) }
 

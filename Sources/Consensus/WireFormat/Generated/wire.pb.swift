@@ -3429,6 +3429,7 @@ struct WireTimelineFrame: ProtobufMessage {
     var sequence: UInt64 = 0
     var reply: Bool = false
     var content: [UInt8] = []
+    var topic: UInt32 = 0
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -3436,6 +3437,7 @@ struct WireTimelineFrame: ProtobufMessage {
             case 8: sequence = try reader.uint64()
             case 16: reply = try reader.bool()
             case 26: content = try reader.bytes()
+            case 32: topic = try reader.uint32()
             default: return false
         }
         return true
@@ -3444,6 +3446,7 @@ struct WireTimelineFrame: ProtobufMessage {
         if sequence != 0 { writer.tag(8); writer.uint64(sequence) }
         if reply != false { writer.tag(16); writer.bool(reply) }
         if !content.isEmpty { writer.tag(26); writer.bytes(content) }
+        if topic != 0 { writer.tag(32); writer.uint32(topic) }
     }
 }
 

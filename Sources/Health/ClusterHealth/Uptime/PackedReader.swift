@@ -2,19 +2,19 @@
 /// zeros and sets `isDamaged`.
 ///
 /// The uptime history uses this format in memory as well as on disk, so that a snapshot can copy a target's history without parsing it.
-struct PackedReader {
+public struct PackedReader {
     private let bytes: [UInt8]
     private(set) var position = 0
-    private(set) var isDamaged = false
+    public private(set) var isDamaged = false
 
     /// The greatest number that can be packed. It takes 7 bytes of 7 bits, and is 17,000 years in milliseconds.
-    static let maximum: Int64 = (1 << 49) - 1
+    public static let maximum: Int64 = (1 << 49) - 1
 
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
+    public init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-    var isAtEnd: Bool { position == bytes.count }
+    public var isAtEnd: Bool { position == bytes.count }
 
-    mutating func number(atMost limit: Int64 = maximum) -> Int64 {
+    public mutating func number(atMost limit: Int64 = maximum) -> Int64 {
         var value: Int64 = 0
         var shift: Int64 = 0
         while position < bytes.count, shift < 49 {
@@ -30,9 +30,9 @@ struct PackedReader {
     }
 
     /// Reads the number of items that follow. Each item takes at least one byte, so the count cannot exceed the remaining bytes.
-    mutating func count(atMost limit: Int = .max) -> Int { Int(number(atMost: Int64(min(limit, bytes.count - position)))) }
+    public mutating func count(atMost limit: Int = .max) -> Int { Int(number(atMost: Int64(min(limit, bytes.count - position)))) }
 
-    mutating func word() -> UInt64 { UInt64(number(atMost: 0xFFFF_FFFF)) << 32 | UInt64(number(atMost: 0xFFFF_FFFF)) }
+    public mutating func word() -> UInt64 { UInt64(number(atMost: 0xFFFF_FFFF)) << 32 | UInt64(number(atMost: 0xFFFF_FFFF)) }
 
     mutating func block(atMost limit: Int) -> ArraySlice<UInt8> {
         let count = count(atMost: limit)
@@ -52,7 +52,7 @@ extension Int64 {
 
 extension [UInt8] {
     /// Appends a number as LEB128.
-    mutating func pack(_ number: Int64) {
+    public mutating func pack(_ number: Int64) {
         var rest = number.packable
         while rest >= 0x80 {
             append(UInt8(truncatingIfNeeded: rest) | 0x80)
@@ -61,7 +61,7 @@ extension [UInt8] {
         append(UInt8(truncatingIfNeeded: rest))
     }
 
-    mutating func pack(word: UInt64) {
+    public mutating func pack(word: UInt64) {
         pack(Int64(word >> 32))
         pack(Int64(word & 0xFFFF_FFFF))
     }

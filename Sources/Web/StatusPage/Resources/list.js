@@ -11,7 +11,7 @@ let listLimit = listStep.first;
 
 function requestList() {
   const rows = new URLSearchParams({ ...listOrder, limit: listLimit, last_day: true });
-  return listFeed.request(`api/v1/uptime?${filterQuery({ group: null })}&${rows}`, latest.summary.counts.total);
+  return listFeed.request(`api/v1/uptime?${filterQuery({ group: null })}&${rows}&probers=false`, latest.summary.counts.total);
 }
 
 function drawList() {
