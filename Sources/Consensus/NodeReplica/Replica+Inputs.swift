@@ -12,6 +12,7 @@ extension Replica {
         }
         raft.receive(message, from: sender, now: now)
         if case .heartbeat = message.body, message.term == raft.currentTerm {
+            age.heardLeader(in: message.term)
             told(health?.tolerance)
             wallClock.told(health?.clock, at: now, own: moment.wall)
         }

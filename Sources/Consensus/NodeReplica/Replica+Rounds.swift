@@ -95,7 +95,7 @@ extension Replica {
         guard mayPlan else { return }
         guard var round = planners?.planRound(view, with: targetSet, holds: configuration.holds, time: time, at: agreed) else { return }
         round.unwatched = age.timeWithoutView(after: view, at: agreed)
-        round.followWallTime(after: view, isGapMeasured: age.vouchesForGap(after: view, at: agreed))
+        round.followWallTime(after: view, isGapMeasured: age.vouchesForGap(after: view, at: agreed.wall))
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         countElection(in: &round)

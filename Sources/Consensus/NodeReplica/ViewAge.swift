@@ -20,6 +20,8 @@ struct ViewAge: Sendable {
     /// When the cluster last had a view, as far as this process knows. If this node becomes the leader, it uses this time to measure how
     /// long the cluster was without a view.
     private var lastView: LastView?
+    /// The first term in which this process has heard a leader.
+    private var firstHeardTerm: Term?
     /// When the machine's last suspend ended, and its length. Suspends with no view between them add up. The monotonic clock does not count
     /// that time.
     private var sleep: (endedAt: MonotonicInstant, length: Duration)?
@@ -40,6 +42,8 @@ struct ViewAge: Sendable {
     }
 
     mutating func stoppedLeading() { roundInFlight = nil }
+
+    mutating func heardLeader(in term: Term) { firstHeardTerm = firstHeardTerm ?? term }
 
     mutating func proposed(_ index: LogIndex, at now: MonotonicInstant) { roundInFlight = (index, now) }
 
@@ -99,12 +103,12 @@ struct ViewAge: Sendable {
     /// Whether this process can measure the time since the last round on its monotonic clock.
     private var measuresGaps: Bool { lastView?.isReliable == true }
 
-    /// Whether this process's monotonic clock vouches for the time since the last round. Right after a start, that clock is too rough to
-    /// measure the time, but it can confirm the wall clocks. Otherwise an early change of leader would look like a second power cut.
-    func vouchesForGap(after view: ClusterHealthView, at moment: Moment) -> Bool {
-        guard !measuresGaps, let lastView, let lastRound = view.wallTime else { return measuresGaps }
-        let elapsed: Int64 = (moment.monotonic - lastView.at).wholeNanoseconds / 1_000_000
-        return (moment.wall.milliseconds &- lastRound.milliseconds &- elapsed).magnitude <= MajorityClock.toleranceMilliseconds
+    /// Whether this process knows that the time has run on since the last round. Right after a start it cannot measure that time, but it
+    /// may have heard the leader of that round. Otherwise an early change of leader would look like a second power cut.
+    func vouchesForGap(after view: ClusterHealthView, at wall: WallTime) -> Bool {
+        guard !measuresGaps, let firstHeardTerm, let lastRound, let lastWall = view.wallTime else { return measuresGaps }
+        let gap: Int64 = wall.milliseconds &- lastWall.milliseconds
+        return lastRound.term >= firstHeardTerm && gap.magnitude <= MajorityClock.toleranceMilliseconds
     }
 
     /// The maximum age of a view that this node may serve as the leader.
