@@ -96,32 +96,32 @@ public struct ResponseFile: Sendable {
     public mutating func reply(to query: ResponseQuery) -> ResponseReply {
         guard let index else { return ResponseReply(figures: nil) }
         let series: [Series?] = query.targets.map(index.series)
-        let (tally, hour, unwritten) = (self.tally, self.hour?.number, self.unwritten)
-        func figures(in table: ResponseTable?) throws -> ResponseReply {
-            var cells: [ResponseFigures?] = [ResponseFigures?](repeating: nil, count: series.count * query.ranges.count)
-            // Neighbouring slots share their rows, so each batch reads few rows.
-            let order: [Int] = series.indices.sorted { series[$0]?.firstSlot ?? 0 < series[$1]?.firstSlot ?? 0 }
-            for start in stride(from: 0, to: order.count, by: Self.batchSize) {
-                let batch: [Int] = Array(order[start...].prefix(Self.batchSize))
-                let slots: [[Slot]] = batch.map { series[$0]?.slots ?? [] }
-                for (number, hours) in query.ranges.enumerated() {
-                    let stored: [Slot: ResponseCounts] = try table?.sums(of: slots.flatMap(\.self), during: hours) ?? [:]
-                    let sources: [[Slot: ResponseCounts]] = [stored] + unwritten.filter { hours.range.contains($0.hour) }.map(\.counts)
-                    for (position, own) in zip(batch, slots) {
-                        let isPresent: Bool = hour.map(hours.range.contains) ?? false
-                        var sum: ResponseCounts = (isPresent ? tally.counts(of: query.targets[position]) : nil) ?? ResponseCounts()
-                        for source in sources { for slot in own { if let counts = source[slot] { sum.add(counts) } } }
-                        cells[position * query.ranges.count + number] = sum.figures
-                    }
+        return read { [self] in try reply(to: query, series: series, from: $0) } ?? ResponseReply(figures: nil)
+    }
+
+    private func reply(to query: ResponseQuery, series: [Series?], from table: ResponseTable?) throws -> ResponseReply {
+        var cells: [ResponseFigures?] = [ResponseFigures?](repeating: nil, count: series.count * query.ranges.count)
+        // Neighbouring slots share their rows, so each batch reads few rows.
+        let order: [Int] = series.indices.sorted { series[$0]?.firstSlot ?? 0 < series[$1]?.firstSlot ?? 0 }
+        for start in stride(from: 0, to: order.count, by: Self.batchSize) {
+            let batch: [Int] = Array(order[start...].prefix(Self.batchSize))
+            let slots: [[Slot]] = batch.map { series[$0]?.slots ?? [] }
+            for (number, hours) in query.ranges.enumerated() {
+                let stored: [Slot: ResponseCounts] = try table?.sums(of: slots.flatMap(\.self), during: hours) ?? [:]
+                let sources: [[Slot: ResponseCounts]] = [stored] + unwritten.filter { hours.range.contains($0.hour) }.map(\.counts)
+                let hasTally: Bool = hour.map { hours.range.contains($0.number) } ?? false
+                for (position, own) in zip(batch, slots) {
+                    var sum: ResponseCounts = (hasTally ? tally.counts(of: query.targets[position]) : nil) ?? ResponseCounts()
+                    for source in sources { for slot in own { if let counts = source[slot] { sum.add(counts) } } }
+                    cells[position * query.ranges.count + number] = sum.figures
                 }
             }
-            var reply: ResponseReply = ResponseReply(figures: cells)
-            var example: PackedReader = PackedReader(try table?.content(of: .exampleEnd) ?? [0])
-            let end: Int64 = example.number()
-            reply.isExample = query.ranges.contains { !$0.range.isEmpty && $0.range.lowerBound < end }
-            return reply
         }
-        return read(figures) ?? ResponseReply(figures: nil)
+        var example: PackedReader = PackedReader(try table?.content(of: .exampleEnd) ?? [0])
+        let exampleEnd: Int64 = example.number()
+        var reply: ResponseReply = ResponseReply(figures: cells)
+        reply.isExample = query.ranges.contains { !$0.range.isEmpty && $0.range.lowerBound < exampleEnd }
+        return reply
     }
 
     /// Runs `body` on the file, or on nil if there is none.

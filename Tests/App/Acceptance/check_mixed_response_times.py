@@ -3,8 +3,7 @@
 import os
 
 import pytest
-from programs import eventually
-from test_response_times import FLAGS, chart, counts, stop, write_list
+from test_response_times import FLAGS, chart, counts, shows, stop, write_list
 from timed_sites import start_timed_site
 
 
@@ -21,8 +20,8 @@ def test_a_former_node_is_named_until_it_is_upgraded(start_cluster, cleanup, tmp
 
     # The timeline shares the frames with the response times.
     for name in "ac":
-        eventually(lambda name=name: cluster.succeed("events", name=name).index("started, with version 2.0"))
-        eventually(lambda name=name: cluster.succeed("events", name=name).index("started, with version 2.1"))
+        for version in ["2.0", "2.1"]:
+            shows(cluster, "events", f"started, with version {version}", name)
 
     stop(cluster, "c")
     cluster.launcher = lambda name: []

@@ -35,6 +35,12 @@ def counts(cluster, target, at_least, probers="abc", name="a"):
     return eventually(check)
 
 
+def shows(cluster, command, text, name="a"):
+    def check():
+        assert text in cluster.run(command, name=name).stdout
+    eventually(check)
+
+
 def stop(cluster, name):
     process = cluster.running.pop(name)
     process.terminate()
@@ -49,13 +55,13 @@ def test_timeouts_are_slow_and_other_failures_have_no_time(start_cluster, cleanu
     write_list(tmp_path, {
         "slow": (site + "/slow", {"__watch_timeout__": "1s"}), "good": (site + "/good", {}), "refusing": (free_addresses(1)[0], {}),
         "lost": (f"127.0.0.1:{quiet.getsockname()[1]}", {"module": "lookup"}), "own": (site + "/own", {"quorum_probers": "b,x"})})
-    cluster = start_cluster(*FLAGS, "--config.file=modules.yml")
+    cluster = start_cluster(*FLAGS, "--probe.config-file=modules.yml")
     counts(cluster, "slow", 60)
 
     def report():
         document = json.loads(cluster.get("/api/v1/uptime?for=30d", "c"))
-        assert [(one["name"], one["reason"]) for one in document["missing_probers"]] == [("x", "not_a_voter")]
-        rows = {row["name"]: row["response_times"] for row in document["targets"]}
+        assert [(one["name"], one["reason"]) for one in document.get("missing_probers", [])] == [("x", "not_a_voter")]
+        rows = {row["name"]: row.get("response_times", {}) for row in document["targets"]}
         assert rows["slow"].get("p95_timed_out") and 0.05 < rows["slow"]["failed_ratio"] < 0.25
         return rows
     rows = eventually(report)
@@ -65,13 +71,18 @@ def test_timeouts_are_slow_and_other_failures_have_no_time(start_cluster, cleanu
         assert rows[name] == {"failed_ratio": 1, "probes": rows[name]["probes"]}
     counts(cluster, "own", 1, probers="b")
     assert "response_times" not in cluster.get("/api/v1/uptime?probers=false")
-    eventually(lambda: [one["response_times"]["p50_seconds"] for one in json.loads(cluster.get("/api/v1/target?name=good"))["probers"]])
+
+    def has_each_last_day():
+        probers = json.loads(cluster.get("/api/v1/target?name=good"))["probers"]
+        assert [one["name"] for one in probers if one.get("response_times", {}).get("p50_seconds", 0) > 0.045] == ["a", "b", "c"]
+    eventually(has_each_last_day)
 
     for period, steps, seconds in [("24h", 24, HOUR), ("7d", 168, HOUR), ("30d", 30, 24 * HOUR), ("90d", 90, 24 * HOUR)]:
         document = chart(cluster, "refusing", period)
         assert (len(document["steps"]), document["step_seconds"]) == (steps, seconds)
         assert sum(step["down_seconds"] for step in document["steps"]) > 0
-        assert all(prober["steps"][:-2] == [None] * (steps - 2) and any(prober["steps"]) for prober in document["probers"])
+        assert {(any(prober["steps"][:-2]), any(prober["steps"]), len(prober["steps"])) for prober in document["probers"]} == {
+            (False, True, steps)}
     for query, status in [("name=good&for=1y", 400), ("for=24h", 400), ("name=nobody", 404), ("name=a", 404)]:
         assert request(f"http://{cluster.web['a']}/api/v1/response-times?{query}")[0] == status
 
@@ -117,7 +128,8 @@ def test_the_history_outlives_restarts_a_rename_and_a_lost_machine(start_cluster
     stop(cluster, "b")
     write_list(tmp_path, {"new": (site, {})})
     cluster.wait_for({"new": "up"})
-    eventually(lambda: chart(cluster, "new")["missing_probers"][0]["text"].index("of b are missing, because it does not respond"))
+    counts(cluster, "new", 1, probers="ac")
+    assert "The response times of b are missing, because it does not respond." in str(chart(cluster, "new")["missing_probers"])
     cluster.start("b")
     cluster.wait_for({"new": "up"}, name="b")
     assert counts(cluster, "new", 1, name="b")["b"] >= before["b"]
@@ -132,6 +144,7 @@ def test_the_history_outlives_restarts_a_rename_and_a_lost_machine(start_cluster
     start(cleanup, tmp_path, "a", *cluster.command, "--cluster.member=a", "--storage.path=a", "--admin.socket=a.socket",
           f"--web.listen-address={cluster.web['a']}", f"--cluster.listen-address={cluster.peers['a']}",
           f"--cluster.join={cluster.peers['b']}", "--cluster.allow-plaintext")
+    cluster.succeed("members", "promote", "a", name="b")
     counts(cluster, "new", 1)
     eventually(lambda: has_the_closed_hour({**closed, "a": 0}))
 
@@ -145,7 +158,7 @@ def test_a_damaged_file_costs_only_this_history(start_cluster, cleanup, tmp_path
     assert path.stat().st_mode & 0o077 == 0
     path.write_bytes(b"damaged" * 1000)
     cluster.start("a")
-    eventually(lambda: cluster.run("status").stdout.index("earlier response times of a are lost"))
+    shows(cluster, "status", "earlier response times of a are lost")
     cluster.wait_for({"site": "up"})
     counts(cluster, "site", 5, probers="a")
     path.with_name(path.name + ".damaged").unlink()
@@ -163,6 +176,6 @@ def test_the_history_stops_before_the_disk_is_almost_full(start_cluster, cleanup
     cluster = start_cluster(*FLAGS, names="a", launcher=lambda name: ["unshare", "--mount", "sh", "-c", script, "sh", *clocks(name)])
     counts(cluster, "site", 5, probers="a")
     set_clocks(tmp_path, "a", HOUR)
-    eventually(lambda: cluster.run("status").stdout.index("response times of a are not stored"))
+    shows(cluster, "status", "response times of a are not stored")
     assert "store of a is almost" not in cluster.run("status").stdout
     assert not any(path.name.startswith("response-times") for path in (tmp_path / f"/proc/{cluster.running['a'].pid}/cwd/a").iterdir())

@@ -30,7 +30,7 @@ private func prober(milliseconds: Int, timeouts: UInt32 = 0, refusals: UInt32 = 
     @Test(arguments: 1...200 as ClosedRange<UInt64>) func `the percentiles of packed sums are within a tenth of the exact ones`(
         seed: UInt64
     ) throws {
-        var random = (seed:seed)
+        var random = SeededNumbers(source: RandomSource(seed: seed))
         let modes = (0..<Int.random(in: 1...3, using: &random)).map { _ in Double.random(in: 10...24, using: &random) }
         let spread = Double.random(in: 0...2, using: &random)
         let timeoutShare = seed % 4 == 0 ? Double.random(in: 0...0.7, using: &random) : 0
@@ -79,7 +79,7 @@ private func prober(milliseconds: Int, timeouts: UInt32 = 0, refusals: UInt32 = 
 
     @Test(arguments: 1...300 as ClosedRange<UInt64>) func `queries and replies survive packing, and any bytes are safe`(seed: UInt64) throws
     {
-        var random = (seed:seed)
+        var random = SeededNumbers(source: RandomSource(seed: seed))
         let now = WallTime(milliseconds: 1_800_000_000_000)
         let targets = (0..<Int.random(in: 1...20, using: &random)).map { _ in TargetID(.random(in: 0 ... .max, using: &random)) }
         let query = try #require(ResponseQuery.pages(of: targets, ranges: Hours.steps(of: .quarter, at: now)).first)

@@ -8,7 +8,7 @@ import Testing
 private final class Node: @unchecked Sendable {
     let directory = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
     private(set) var tally = ResponseTally()
-    private(set) lazy var file = open()
+    lazy var file = open()
     private(set) var hour: Int64 = 500_004
     var hasRoom = true
     private var listed: [(id: TargetID, target: Target)] = []
@@ -42,7 +42,7 @@ private final class Node: @unchecked Sendable {
 
     func probe(times: Int = 1) { for (id, _) in listed { for _ in 0..<times { tally.add(.success(.milliseconds(20)), of: id) } } }
 
-    func restart(isClean: Bool, isTimeKnown: Bool = true, meanwhile: () throws -> Void = {}) rethrows {
+    func restart(isClean: Bool, isTimeKnown: Bool = true, meanwhile: () throws -> Void = {}) throws {
         if isClean { file.flush() }
         try meanwhile()
         tally = ResponseTally()
@@ -85,11 +85,11 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         node.probe(times: 5)
         node.wait(hours: 1)
         node.probe()
-        node.restart(isClean: false)
+        try node.restart(isClean: false)
         #expect(node.probes() == ["a": 5])
         for _ in 0..<2 {
             node.probe()
-            node.restart(isClean: true)
+            try node.restart(isClean: true)
         }
         #expect(node.probes() == ["a": 7] && node.probes(.day) == ["a": 7] && node.file.problem == nil)
     }
@@ -102,7 +102,7 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
             node.wait(hours: step)
             node.probe()
         }
-        node.restart(isClean: true, isTimeKnown: false)
+        try node.restart(isClean: true, isTimeKnown: false)
         node.probe(times: 10)
         node.wait(hours: 0)
         node.list([site("a"), site("gone")])
@@ -122,11 +122,11 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         if isRunning {
             node.list(after + [site("other")])
         } else {
-            node.restart(isClean: true) { node.list(after + [site("other")], isRunning: false) }
+            try node.restart(isClean: true) { node.list(after + [site("other")], isRunning: false) }
         }
         node.probe()
         #expect(node.probes() == Dictionary(uniqueKeysWithValues: after.map { ($0.name, 4) } + [("other", 1)]))
-        node.restart(isClean: true)
+        try node.restart(isClean: true)
         node.list(before)
         #expect(node.probes().values.sorted() == [3, 4, 4, 4, 4])
     }
@@ -141,7 +141,7 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         #expect(node.probes() == ["a": 12, "b": 12, "c": 11])
         node.list([site("b", "https://a.example")])
         node.probe()
-        node.restart(isClean: true)
+        try node.restart(isClean: true)
         #expect(node.probes() == ["b": 13])
     }
 
@@ -158,7 +158,7 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         node.hasRoom = true
         node.file.retry()
         #expect(node.file.problem == nil)
-        node.restart(isClean: false)
+        try node.restart(isClean: false)
         #expect(node.probes() == ["a": 2])
     }
 
@@ -175,7 +175,7 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         let (probes, problem) = (node.probes()["a"], node.file.problem)
         #expect(problem == nil ? probes == 7 : probes == 0)
         node.probe()
-        node.restart(isClean: true)
+        try node.restart(isClean: true)
         guard case .damaged = node.file.problem else { return #expect(seed > 1 && node.probes() == ["a": 8]) }
         try FileManager.default.removeItem(atPath: node.file.path + ".damaged")
         #expect(node.file.problem == nil && node.probes()["a"] ?? 0 <= 1)

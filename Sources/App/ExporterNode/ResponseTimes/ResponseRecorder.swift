@@ -51,7 +51,8 @@ final class ResponseRecorder: Service {
         self.driver = driver
         self.findings = findings
         member = configuration.cluster.member
-        let (directory, limits): (String, ResourceLimits) = (configuration.storagePath, configuration.health.limits)
+        let directory: String = configuration.storagePath
+        let limits: ResourceLimits = configuration.health.limits
         disk = Mutex(
             Disk(file: ResponseFile(directory: directory, tally: tally) { limits.hasRoom(for: Self.reservedBytes, in: directory) }))
     }
@@ -106,7 +107,8 @@ final class ResponseRecorder: Service {
     }
 
     private func work<Value: Sendable>(_ body: @Sendable (inout ResponseFile) -> Value) -> Value {
-        let (snapshot, wall): (ReplicaSnapshot, WallTime) = (driver.snapshot, driver.wall)
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        let wall: WallTime = driver.wall
         let situation: Situation = Situation(snapshot, at: wall)
         return disk.withLock { disk in
             if let targets = situation.targets, targets != disk.told?.targets || situation.lastID != disk.told?.lastID {
