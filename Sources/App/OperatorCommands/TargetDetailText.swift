@@ -8,7 +8,8 @@ struct TargetDetailText {
     let nowMilliseconds: Int64
 
     var lines: [String] {
-        Array([[headline] + advice, facts, probers, addresses, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""]))
+        let parts: [[String]] = [[headline] + advice, facts, probers, addresses, failures, responseTimes, windows, outages]
+        return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
     private var headline: String {
@@ -77,6 +78,15 @@ struct TargetDetailText {
             return [prober.name, share, UptimeText.span(failure.ageSeconds) + " ago", failure.detail ?? Words.reason(failure.reason)]
         }
         return table(["PROBER", "FAILED", "LAST FAILURE", "DETAIL"], rows)
+    }
+
+    /// Each prober's last 24 hours.
+    private var responseTimes: [String] {
+        let rows: [[String]] = detail.probers.compactMap { prober in
+            prober.responseTimes.map { [prober.name] + ResponseTimesText.cells($0) + [Words.number($0.probes)] }
+        }
+        return table(["PROBER"] + ResponseTimesText.heads + ["PROBES IN 24 H"], rows)
+            + ResponseTimesText.notes(missing: detail.missingProbers, isExample: detail.isExample)
     }
 
     private var windows: [String] {

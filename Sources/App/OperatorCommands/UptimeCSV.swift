@@ -4,7 +4,7 @@ import StatusDocuments
 enum UptimeCSV {
     private static let header: String =
         "kind,name,title,targets,period,uptime_percent,outages,up_seconds,down_seconds,maintenance_seconds,no_data_seconds,"
-        + "not_covered_seconds"
+        + "not_covered_seconds,p50_seconds,p95_seconds,failed_percent"
 
     static func lines(_ found: UptimeDocument, withNodes: Bool) -> [String] {
         let period: String = found.from.map { "\($0)/\(found.to ?? "")" } ?? found.window
@@ -16,10 +16,22 @@ enum UptimeCSV {
                 uptime.upSeconds, uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds,
                 found.periodSeconds.map(row.uncoveredSeconds),
             ]
-            return (names + result + times.map { $0.map { "\($0)" } ?? "" }).joined(separator: ",")
+            return (names + result + times.map(number) + cells(row.responseTimes)).joined(separator: ",")
         }
         return [header] + found.targets.map { line("target", $0) } + (found.groups ?? []).map { line("group", $0) }
             + (withNodes ? found.nodes : []).map { line("node", $0) }
+    }
+
+    private static func number(_ value: Double?) -> String { value.map { "\($0)" } ?? "" }
+
+    /// The share of failed probes has three decimals, and is 0 only if no probe has failed.
+    private static func cells(_ times: ResponseTimesDocument?) -> [String] {
+        guard let times else { return ["", "", ""] }
+        return [
+            times.p50IsTimeout == true ? ResponseTimesText.timeout : number(times.p50Seconds),
+            times.p95IsTimeout == true ? ResponseTimesText.timeout : number(times.p95Seconds),
+            String(UptimeText.percent(times.failedRatio > 0 ? max(times.failedRatio, 0.000_01) : 0).dropLast()),
+        ]
     }
 
     /// Quotes a text cell.

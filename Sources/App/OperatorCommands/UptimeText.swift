@@ -14,6 +14,7 @@ enum UptimeText {
             lines += ["Uptime of \(count) \(period(of: found)): \(percent(found.uptime.ratio))", ""]
             lines += table(found.group?.uppercased() ?? "TARGET", rows, periodSeconds: length)
             if found.isCut { lines.append(limitNote) }
+            lines += ResponseTimesText.notes(missing: found.missingProbers, isExample: found.isExample)
             lines += outages(found)
         }
         return lines + [""] + table("NODE", found.nodes, periodSeconds: length)
@@ -22,8 +23,10 @@ enum UptimeText {
     /// The caveats that the CSV rows do not show, such as a stale view or a truncated list.
     static func notes(_ found: UptimeDocument) -> [String] {
         let partial: String? = found.coveredSeconds.map { _ in "Uptime \(period(of: found))." }
-        return [found.isStale ? staleNote : nil, found.total == 0 ? "no targets found" : partial, found.isCut ? limitNote : nil].compactMap
-        { $0 }
+        let caveats: [String?] = [
+            found.isStale ? staleNote : nil, found.total == 0 ? "no targets found" : partial, found.isCut ? limitNote : nil,
+        ]
+        return caveats.compactMap { $0 } + ResponseTimesText.notes(missing: found.missingProbers, isExample: found.isExample)
     }
 
     private static let staleNote: String = "The history ends at the node's last view, which is not current."
@@ -39,7 +42,7 @@ enum UptimeText {
         return "from \(from) to \(to) UTC".printable + (part.map { " (the history covers \($0))" } ?? "")
     }
 
-    /// Formats uptime rows as a table, with `head` as the title of the first column.
+    /// Formats uptime rows as a table, with `head` as the title of the first column. If a row has response times, they come last.
     ///
     /// - Parameter periodSeconds: the length of the period. If a row's history covers less, the table gets the column NOT COVERED.
     static func table(_ head: String, _ rows: [UptimeDocument.Row], periodSeconds: Double? = nil) -> [String] {
@@ -57,7 +60,9 @@ enum UptimeText {
                 [name, "\(row.targets ?? 1)", percent(uptime.ratio), tenths(Double(uptime.outages) / count)] + spans + [share(uncovered)])
         }
         if !hasGroups { for index in cells.indices { cells[index].remove(at: 1) } }
-        return TextColumns.lines(cells.map { $0.dropLast(hasGaps ? 0 : 1).map(\.printable) })
+        let hasTimes: Bool = rows.contains { $0.responseTimes != nil }
+        let times: [[String]] = [ResponseTimesText.heads] + rows.map { ResponseTimesText.cells($0.responseTimes) }
+        return TextColumns.lines(zip(cells, times).map { $0.dropLast(hasGaps ? 0 : 1).map(\.printable) + (hasTimes ? $1 : []) })
     }
 
     private static func outages(_ found: UptimeDocument) -> [String] {
@@ -82,7 +87,7 @@ enum UptimeText {
     }
 
     /// Formats a ratio as a percentage. A ratio below 1 is never rounded to 100%.
-    private static func share(_ ratio: Double) -> String { ratio > 0 ? tenths(ratio < 1 ? min(99.9, 100 * ratio) : 100) + "%" : "-" }
+    static func share(_ ratio: Double) -> String { ratio > 0 ? tenths(ratio < 1 ? min(99.9, 100 * ratio) : 100) + "%" : "-" }
 
     static func span(_ seconds: Double) -> String { seconds <= 0 ? "-" : seconds < 1 ? "<1 s" : Words.span(seconds: seconds) }
 
