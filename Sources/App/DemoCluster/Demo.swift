@@ -1,3 +1,4 @@
+import ClusterHealth
 import Glibc
 import OperatorCommands
 
@@ -113,6 +114,10 @@ struct Demo {
         let postingPort: UInt16? = settings.hasRacks ? alertmanagerPort : nil
         let alerting: [String] =
             postingPort.map { ["--alert.alertmanager=http://127.0.0.1:\($0)", "--alert.label=job=quorum,cluster=demo"] } ?? []
+        if servers?.hasRacks == false {
+            let now: WallTime = WallTime(milliseconds: SystemCalls.wallMilliseconds())
+            for member in plan.members { try ExampleHistory.write(of: member.name, in: "\(folder)/\(member.name)", at: now) }
+        }
         for member in plan.members {
             let flags = plan.flags(for: member, dataFolder: "\(folder)/\(member.name)") + watching + alerting
             try table.start(
@@ -124,7 +129,10 @@ struct Demo {
         if let servers {
             let kinds = servers.hasRacks ? "targets in ten racks" : "HTTP and TCP targets"
             say("They probe \(servers.listed.count) \(kinds). The list is \(folder)/servers.json.")
-            if !servers.hasRacks { say("One is slow: \(plan.members[0].url)?target=\(DemoServers.slowService)") }
+            if !servers.hasRacks {
+                say("One is slow: \(plan.members[0].url)?target=\(DemoServers.slowService)")
+                say("The response times from before this hour are example data.")
+            }
         }
         if let port = settings.prometheusPort {
             try startPrometheus(in: folder, port: port, home: home, alertmanagerPort: alertmanagerPort)
