@@ -42,6 +42,9 @@ static const unsigned char public_js[] = {
 static const unsigned char arrows_js[] = {
 #embed "../../Web/StatusPage/Resources/arrows.js"
 };
+static const unsigned char chart_js[] = {
+#embed "../../Web/StatusPage/Resources/chart.js"
+};
 static const unsigned char details_js[] = {
 #embed "../../Web/StatusPage/Resources/details.js"
 };
@@ -77,6 +80,9 @@ static const unsigned char page_js[] = {
 };
 static const unsigned char planned_js[] = {
 #embed "../../Web/StatusPage/Resources/planned.js"
+};
+static const unsigned char plot_js[] = {
+#embed "../../Web/StatusPage/Resources/plot.js"
 };
 static const unsigned char report_js[] = {
 #embed "../../Web/StatusPage/Resources/report.js"
@@ -120,6 +126,7 @@ static const struct {
     {"public.html", public_html, sizeof public_html},
     {"public.js", public_js, sizeof public_js},
     {"arrows.js", arrows_js, sizeof arrows_js},
+    {"chart.js", chart_js, sizeof chart_js},
     {"details.js", details_js, sizeof details_js},
     {"feed.js", feed_js, sizeof feed_js},
     {"filters.js", filters_js, sizeof filters_js},
@@ -132,6 +139,7 @@ static const struct {
     {"page.html", page_html, sizeof page_html},
     {"page.js", page_js, sizeof page_js},
     {"planned.js", planned_js, sizeof planned_js},
+    {"plot.js", plot_js, sizeof plot_js},
     {"report.js", report_js, sizeof report_js},
     {"silences.js", silences_js, sizeof silences_js},
     {"strips.js", strips_js, sizeof strips_js},

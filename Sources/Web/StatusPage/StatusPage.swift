@@ -52,7 +52,8 @@ public struct StatusPage: Sendable {
 
     private static let scripts: [String] = [
         "tools.js", "history.js", "members.js", "details.js", "feed.js", "arrows.js", "targets.js", "filters.js", "grid.js", "uptime.js",
-        "list.js", "target.js", "report.js", "planned.js", "findings.js", "silences.js", "strips.js", "timeline.js", "page.js",
+        "list.js", "plot.js", "chart.js", "target.js", "report.js", "planned.js", "findings.js", "silences.js", "strips.js", "timeline.js",
+        "page.js",
     ]
 
     /// The placeholder for the nonce; no text of the page contains it.

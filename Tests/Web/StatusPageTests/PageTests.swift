@@ -9,8 +9,8 @@ import Testing
     @Test func `the document carries everything it needs, and only that may run`() {
         let page = StatusPage(nonce: "n0nce")
         let text = String(decoding: page.html, as: UTF8.self)
-        #expect(text.matches(of: /<(script|style) nonce="n0nce">/).count == 20)
-        #expect(text.matches(of: /<(script|style|link)\b/).count == 21, "those with a nonce, and the icon")
+        #expect(text.matches(of: /<(script|style) nonce="n0nce">/).count == 22)
+        #expect(text.matches(of: /<(script|style|link)\b/).count == 23, "those with a nonce, and the icon")
         #expect(!text.contains(" src=\"") && !text.contains("href=\"http:") && !text.contains("href=\"https:") && !text.contains("\u{0}"))
         #expect(page.securityPolicy.contains("default-src 'none'; script-src 'nonce-n0nce';"))
         #expect(!page.securityPolicy.contains("unsafe"))

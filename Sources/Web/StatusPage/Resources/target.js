@@ -2,7 +2,7 @@
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
 /* global titleOf, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedTime */
-/* global silenceLines, showStory */
+/* global silenceLines, showStory, requestChart */
 /* exported subject, requestSubject */
 
 const subject = new URLSearchParams(location.search).get("target");
@@ -33,6 +33,8 @@ function drawSubject() {
   const successes = response.probers.flatMap(prober => (prober.recent || []).filter(probe => probe.result === "success"));
   const slowest = Math.max(0, ...successes.map(probe => probe.seconds));
   patch($("probers"), response.probers.map(prober => proberCard(prober, slowest)));
+  $("times").hidden = response.kind !== "target";
+  if (!$("times").hidden) requestChart();
   drawHistory(response.history, now);
   showStory(response);
   patch($("facts"), facts(response, now).flatMap(([name, value]) => value ? [el("dt", "quiet", name), el("dd", "", value)] : []));
