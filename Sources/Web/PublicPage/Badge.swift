@@ -66,22 +66,14 @@ public struct Badge: Equatable, Sendable {
         let right: Int = Self.width(of: value)
         return """
             <svg xmlns="http://www.w3.org/2000/svg" width="\(left + right)" height="20" role="img">\
-            <title>\(Self.escaped(name)): \(Self.escaped(value))</title>\
+            <title>\(name.xmlText): \(value.xmlText)</title>\
             <rect width="\(left)" height="20" fill="#333"/><rect x="\(left)" width="\(right)" height="20" fill="\(colour)"/>\
             <g fill="#fff" font-family="monospace" font-size="11" text-anchor="middle">\
-            <text x="\(left / 2)" y="14">\(Self.escaped(name))</text><text x="\(left + right / 2)" y="14">\(Self.escaped(value))</text>\
+            <text x="\(left / 2)" y="14">\(name.xmlText)</text><text x="\(left + right / 2)" y="14">\(value.xmlText)</text>\
             </g></svg>
             """
     }
 
     /// Estimates the text's width in pixels. East Asian characters and emoji are about twice as wide.
     private static func width(of text: String) -> Int { text.unicodeScalars.reduce(12) { $0 + ($1.value < 0x2E80 ? 7 : 13) } }
-
-    private static func escaped(_ text: String) -> String {
-        text.unicodeScalars.map { scalar -> String in
-            // XML cannot represent U+FFFE and U+FFFF.
-            if (0xFFFE...0xFFFF).contains(scalar.value) { return "?" }
-            return "<>&".unicodeScalars.contains(scalar) ? "&#\(scalar.value);" : String(scalar)
-        }.joined()
-    }
 }

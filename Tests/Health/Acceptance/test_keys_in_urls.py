@@ -81,6 +81,7 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
 
     shown = published(cluster) | {"alerts": json.dumps(list(webhook.notifications))}
     shown |= {route: fetch(f"http://{public_address}{route}") for route in ["/", "/status.json", "/badge/state.svg?key=shop"]}
+    shown["feed"] = eventually(lambda: fetch(f"http://{public_address}/feed.atom"))
     shown["silences"] = fetch(f"{alertmanager.url}/api/v2/silences")
     for url in [*urls, site.url(key(14)), site.url(key(16), "/unlisted/{}")]:
         quoted = urllib.parse.quote(url, safe="")

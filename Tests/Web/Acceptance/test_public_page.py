@@ -125,10 +125,11 @@ def test_nothing_internal_appears(site):
     markers = ["hushlabel", "hushvalue", "hushtitle", "hushgroup", "hushreason", "hushnode", "hushcluster", "hush0", HOST, "refused"]
     assert [marker for marker in markers if marker not in inside] == []
     badges = [f"/badge/{kind}.svg?title={title}" for kind in ["state", "uptime"] for title in ["Shop", "Search", "Mail"]]
-    served = ["/", "/public.js", "/public.css", "/status.json", "/logo", "/badge/state.svg?key=login", *badges]
+    served = ["/", "/public.js", "/public.css", "/status.json", "/feed.atom", "/logo", "/badge/state.svg?key=login", *badges]
     absent = ["/metrics", "/probe", "/api/v1/status", "/api/v1/targets", "/http_sd", "/runbooks", "/-/healthy", "/../metrics",
               "/badge/state.svg", "/badge/state.svg?title=hushtitle", "/badge/uptime.svg?title=hush0",
-              "/badge/state.svg?key=hushkey", "/badge/state.svg?key=hush0", "/badge/state.svg?key=", "/api/v1/notices"]
+              "/badge/state.svg?key=hushkey", "/badge/state.svg?key=hush0", "/badge/state.svg?key=", "/api/v1/notices",
+              "/badge/latency.svg?title=Shop"]
     for path in served + absent:
         code, headers, body = request(url + path)
         assert code == (200 if path in served else 404), path

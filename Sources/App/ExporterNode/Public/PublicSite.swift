@@ -8,37 +8,54 @@ import Logging
 import MetricsServer
 import NodeReplica
 import PublicPage
+import RaftCore
 import StatusDocuments
 import ViewDocuments
 import Zlib
 
 /// The routes of the public port. All requests share one rendered copy, so a flood costs little more than its sockets.
-actor PublicSite {
+final class PublicSite: Sendable {
     private let driver: NodeDriver
     private let documents: Documents
     private let look: NodeConfiguration.PublicLook
     private let logger: Logger
-    private let queue: DispatchQueue = DispatchQueue(label: "public page")
-    private var latest: Copy?
-    private var rendering: Task<Copy, any Error>?
+    private let statusCopy: SharedCopy<Copy>
+    /// The value is nil while the node has no current view.
+    private let feedCopy: SharedCopy<Body?>
 
-    private struct Copy {
+    private struct Copy: Sendable {
         let document: PublicDocument
-        let plain: [UInt8]
-        let compressed: [UInt8]
-        let madeAt: ContinuousClock.Instant = .now
+        let body: Body
     }
 
-    private static let copyLasts: Duration = .seconds(2)
+    private struct Body: Sendable {
+        let contentType: String
+        let plain: [UInt8]
+        let compressed: [UInt8]
+
+        init(_ plain: [UInt8], contentType: String) throws {
+            self.contentType = contentType
+            self.plain = plain
+            compressed = try gzip(plain)
+        }
+
+        func response(to request: WebRequest) -> WebResponse {
+            guard request.contentCoding == .gzip else { return WebResponse(contentType: contentType, body: plain) }
+            return WebResponse(headers: [("Content-Type", contentType), ("Content-Encoding", "gzip")], body: compressed)
+        }
+    }
 
     init(driver: NodeDriver, documents: Documents, look: NodeConfiguration.PublicLook, logger: Logger) {
         self.driver = driver
         self.documents = documents
         self.look = look
         self.logger = logger
+        let queue: DispatchQueue = DispatchQueue(label: "public page")
+        statusCopy = SharedCopy(queue: queue)
+        feedCopy = SharedCopy(queue: queue)
     }
 
-    nonisolated func server(at address: ListenAddress, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
+    func server(at address: ListenAddress, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
         var limits: WebLimits = WebLimits()
         // Keep the limits low, because anonymous clients can exhaust them. Even then, the connections of this port and the web port
         // together need no more file descriptors than the probes leave free.
@@ -56,7 +73,7 @@ actor PublicSite {
             })
     }
 
-    private nonisolated var routes: [Route] {
+    private var routes: [Route] {
         var files: [Route] = PublicFile.all.map { file in
             Self.route(file.path) { _ in WebResponse(contentType: file.contentType, body: file.bytes) }
         }
@@ -66,7 +83,8 @@ actor PublicSite {
             files.append(Self.route("/logo", policy: PublicFile.logoPolicy) { _ in WebResponse(headers: headers, body: logo.bytes) })
         }
         return files + [
-            Self.route("/status.json", status), Self.route("/badge/state.svg", stateBadge), Self.route("/badge/uptime.svg", uptimeBadge),
+            Self.route("/status.json", status), Self.route("/feed.atom", feed),
+            Self.route("/badge/state.svg", stateBadge), Self.route("/badge/uptime.svg", uptimeBadge),
         ]
     }
 
@@ -84,17 +102,24 @@ actor PublicSite {
         }
     }
 
-    private nonisolated func status(_ request: WebRequest) async throws -> WebResponse {
-        let copy: Copy = try await current()
-        guard request.contentCoding == .gzip else { return .json(copy.plain) }
-        return WebResponse(headers: [("Content-Type", "application/json"), ("Content-Encoding", "gzip")], body: copy.compressed)
+    private func status(_ request: WebRequest) async throws -> WebResponse { try await current().body.response(to: request) }
+
+    private func feed(_ request: WebRequest) async throws -> WebResponse {
+        let body: Body? = try await feedCopy.current { () throws -> Body? in
+            let snapshot: ReplicaSnapshot = self.driver.snapshot
+            guard snapshot.caughtUp, let cluster = snapshot.view.membership?.clusterID,
+                let feed = PublicFeed.feed(of: self.document(of: snapshot), cluster: cluster)
+            else { return nil }
+            return try Body(Array(feed.xml.utf8), contentType: AtomFeed.contentType)
+        }
+        return body?.response(to: request) ?? .text("the current status is not known", status: 503)
     }
 
-    private nonisolated func stateBadge(_ request: WebRequest) async throws -> WebResponse {
+    private func stateBadge(_ request: WebRequest) async throws -> WebResponse {
         try await badge { Badge(stateOf: Self.subject(of: request), in: $0) }
     }
 
-    private nonisolated func uptimeBadge(_ request: WebRequest) async throws -> WebResponse {
+    private func uptimeBadge(_ request: WebRequest) async throws -> WebResponse {
         guard let window = UptimeWindow(rawValue: request.queryValue("for") ?? UptimeWindow.month.rawValue) else {
             return .text("for is one of \(Words.list(UptimeWindow.allCases.map(\.rawValue)))", status: 400)
         }
@@ -105,30 +130,21 @@ actor PublicSite {
         request.queryValue("key").map { .key($0) } ?? .title(request.queryValue("title") ?? "")
     }
 
-    private nonisolated func badge(_ make: (PublicDocument) -> Badge?) async throws -> WebResponse {
+    private func badge(_ make: (PublicDocument) -> Badge?) async throws -> WebResponse {
         let document: PublicDocument = try await current().document
         guard document.updatedAt != nil else { return .text("the status is not known yet", status: 503) }
         return make(document).map { WebResponse(contentType: "image/svg+xml", body: Array($0.svg.utf8)) }
             ?? .text("no such title or key", status: 404)
     }
 
-    /// Returns the cached copy, or a new one if that has expired. One request renders it, on a thread that no scrape waits for, and the
-    /// other requests wait for the result.
     private func current() async throws -> Copy {
-        if let latest, latest.madeAt + Self.copyLasts > .now { return latest }
-        if let rendering { return try await rendering.value }
-        let task: Task<Copy, any Error> = Task {
-            try await withCheckedThrowingContinuation { done in queue.async { done.resume(with: Result { try self.render() }) } }
+        try await statusCopy.current {
+            let document: PublicDocument = self.document(of: self.driver.snapshot)
+            return Copy(document: document, body: try Body(try JSONText.encode(document), contentType: "application/json"))
         }
-        rendering = task
-        defer { rendering = nil }
-        let copy: Copy = try await task.value
-        latest = copy
-        return copy
     }
 
-    private nonisolated func render() throws -> Copy {
-        let snapshot: ReplicaSnapshot = driver.snapshot
+    private func document(of snapshot: ReplicaSnapshot) -> PublicDocument {
         let selection: PublicSelection = PublicSelection(snapshot.view.targetSet.targets)
         let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
         let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
@@ -137,7 +153,6 @@ actor PublicSite {
         document.name = look.name
         document.link = look.link
         document.logo = look.logo.map { _ in "logo" }
-        let plain: [UInt8] = try JSONText.encode(document)
-        return Copy(document: document, plain: plain, compressed: try gzip(plain))
+        return document
     }
 }
