@@ -8,6 +8,7 @@ extension NodeConfiguration {
         public let link: String?
         public let logo: Logo?
         public let showsDegraded: Bool
+        public let showsLatency: Bool
 
         static func read(_ reader: inout SettingsReader, files: ConfigurationFiles) -> PublicLook {
             if !reader.isGiven(OptionTable.webPublicListenAddress),
@@ -17,7 +18,8 @@ extension NodeConfiguration {
             }
             return PublicLook(
                 name: reader.value(of: OptionTable.webPublicName)?.value, link: reader.value(of: OptionTable.webPublicLink)?.value,
-                logo: Logo.read(&reader, files: files), showsDegraded: reader.value(of: OptionTable.webPublicDegraded)?.value ?? false)
+                logo: Logo.read(&reader, files: files), showsDegraded: reader.value(of: OptionTable.webPublicDegraded)?.value ?? false,
+                showsLatency: reader.value(of: OptionTable.webPublicLatency)?.value ?? false)
         }
     }
 
@@ -81,6 +83,7 @@ extension NodeConfiguration {
 extension OptionTable {
     static let publicLook: [OptionDescription] = [
         webPublicName.description, webPublicLink.description, webPublicLogo.description, webPublicDegraded.description,
+        webPublicLatency.description,
     ]
 
     fileprivate static let webPublicName: ConfigurationOption<String> = ConfigurationOption(
@@ -105,4 +108,7 @@ extension OptionTable {
     fileprivate static let webPublicDegraded: ConfigurationOption<Bool> = ConfigurationOption(
         "web.public-degraded", "", .boolean, default: "false",
         help: "Shows a target that is unreliable, slow or flapping as degraded on the public page.", parse: ValueParsers.boolean)
+    fileprivate static let webPublicLatency: ConfigurationOption<Bool> = ConfigurationOption(
+        "web.public-latency", "", .boolean, default: "false", help: "Shows each target's response times on the public page.",
+        parse: ValueParsers.boolean)
 }

@@ -59,6 +59,22 @@ public struct Badge: Equatable, Sendable {
         colour = "#1d5fbf"
     }
 
+    /// Creates a badge with the worst p50 and the worst p95 of the subject's targets. Returns nil if no target matches.
+    public init?(latencyOf subject: Subject, in document: PublicDocument) {
+        let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
+        guard let first = targets.first else { return nil }
+        title = first.title
+        let latencies: [PublicLatency] = targets.compactMap(\.latency)
+        guard let p50 = latencies.compactMap(\.p50).max(), let p95 = latencies.compactMap(\.p95).max() else {
+            value = "unknown"
+            colour = Self.grey
+            return
+        }
+        let isExample: Bool = latencies.contains { $0.isExample == true }
+        value = "24h: p50 \(p50.text), p95 \(p95.text)" + (isExample ? " (example data)" : "")
+        colour = "#1d5fbf"
+    }
+
     public var svg: String {
         let scalars: String.UnicodeScalarView = title.printable.unicodeScalars
         let name: String = String(scalars.prefix(Self.maximumTitleScalars)) + (scalars.count > Self.maximumTitleScalars ? "…" : "")

@@ -38,9 +38,11 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         public private(set) var downSeconds: [Int] = []
         /// The target's outages, newest first.
         public var outages: [Outage] = []
+        /// Absent without `--web.public-latency`, and while the node has no current figures.
+        public var latency: PublicLatency?
 
         enum CodingKeys: String, CodingKey {
-            case title, group, key, state, uptime, days, outages
+            case title, group, key, state, uptime, days, outages, latency
             case isDegraded = "degraded"
             case maintenanceUntil = "maintenance_until"
             case plannedMaintenance = "planned_maintenance"
@@ -150,6 +152,7 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
             if isStale {
                 target.state = .unknown
                 target.maintenanceUntil = nil
+                target.latency = nil
                 target.isDegraded = target.isDegraded.map { _ in false }
             }
             return target

@@ -36,13 +36,18 @@ package struct PublicSelection {
         }
     }
 
+    /// The positions of the published targets in the target set.
+    package var positions: [Int] { listed.map { $0.position } }
+
     /// The target's public title; nil if the target is not on the public page.
     package func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
 
     /// Builds the public page's document for the published targets.
     ///
     /// - Parameter reading: that of the view whose targets were selected.
-    package func document(_ reading: ViewReading, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
+    package func document(
+        _ reading: ViewReading, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false, latencies: [TargetID: PublicLatency] = [:]
+    ) -> PublicDocument {
         let view: ClusterHealthView = reading.view
         guard view.clusterTime != nil, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
@@ -64,6 +69,7 @@ package struct PublicSelection {
             target.plannedMaintenance = plans.lazy.filter { $0.covers(own) }.prefix(Self.maximumPlans).map {
                 PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
             }
+            target.latency = latencies[status.id]
             if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(status.id.rawValue), in: ledger, at: wall, to: &target) }
             return target
         }

@@ -10,7 +10,7 @@ import Testing
             OptionTable.all.map(\.key) == [
                 "web.listen-address", "web.config.file", "web.external-url", "web.telemetry-path", "web.max-requests",
                 "web.enable-lifecycle", "web.enable-probe", "web.public-listen-address",
-                "web.public-name", "web.public-link", "web.public-logo", "web.public-degraded",
+                "web.public-name", "web.public-link", "web.public-logo", "web.public-degraded", "web.public-latency",
                 "admin.socket", "cluster.name", "cluster.member", "cluster.listen-address",
                 "cluster.advertise-address", "cluster.initial-members", "cluster.join", "cluster.tls-certificate", "cluster.tls-key",
                 "cluster.tls-authority", "cluster.allow-plaintext", "storage.path", "raft.heartbeat-interval", "raft.election-timeout",

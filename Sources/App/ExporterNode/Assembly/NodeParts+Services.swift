@@ -40,6 +40,7 @@ extension NodeParts {
             files.memberCertificates,
             files.webSecurity,
             ports.probeRoute,
+            ports.publicLatency,
             try ports.publicServer(),
             alerts,
             silences,

@@ -10,6 +10,8 @@ import ViewDocuments
 struct NodePorts {
     /// The handler of `/probe`. Nil without `--web.enable-probe`.
     let probeRoute: ProbeRoute?
+    /// Nil unless the public page shows response times.
+    let publicLatency: PublicLatencyService?
     private let parts: NodeParts
     private let operations: AdminRoutes
     private let commands: CommandEvents
@@ -33,6 +35,9 @@ struct NodePorts {
         } else {
             probeRoute = nil
         }
+        let showsLatency: Bool = configuration.web.publicAddress != nil && configuration.web.publicLook.showsLatency
+        publicLatency =
+            showsLatency ? PublicLatencyService(driver: core.driver, documents: parts.documents, source: parts.responseTimes) : nil
         count = PortCount(configuration.web.publicAddress == nil ? 2 : 3) { [driver = core.driver, logger = parts.logger] in
             ServiceManager.reportReady(logger: logger)
             Task { await driver.perform(.portsOpened) }
@@ -88,7 +93,8 @@ struct NodePorts {
     func publicServer() throws -> MetricsServer? {
         let web = parts.configuration.web
         guard let address = web.publicAddress else { return nil }
-        let site = PublicSite(driver: parts.core.driver, documents: parts.documents, look: web.publicLook, logger: parts.logger)
+        let site = PublicSite(
+            driver: parts.core.driver, documents: parts.documents, look: web.publicLook, latency: publicLatency, logger: parts.logger)
         return try site.server(at: ListenAddress(address)) { [count] in count.opened() }
     }
 }

@@ -18,6 +18,8 @@ final class PublicSite: Sendable {
     private let driver: NodeDriver
     private let documents: Documents
     private let look: NodeConfiguration.PublicLook
+    /// Nil without `--web.public-latency`.
+    private let latency: PublicLatencyService?
     private let logger: Logger
     private let statusCopy: SharedCopy<Copy>
     /// The value is nil while the node has no current view.
@@ -45,10 +47,11 @@ final class PublicSite: Sendable {
         }
     }
 
-    init(driver: NodeDriver, documents: Documents, look: NodeConfiguration.PublicLook, logger: Logger) {
+    init(driver: NodeDriver, documents: Documents, look: NodeConfiguration.PublicLook, latency: PublicLatencyService?, logger: Logger) {
         self.driver = driver
         self.documents = documents
         self.look = look
+        self.latency = latency
         self.logger = logger
         let queue: DispatchQueue = DispatchQueue(label: "public page")
         statusCopy = SharedCopy(queue: queue)
@@ -82,6 +85,7 @@ final class PublicSite: Sendable {
             let headers: [(name: String, value: String)] = [("Content-Type", logo.contentType), ("Content-Disposition", "attachment")]
             files.append(Self.route("/logo", policy: PublicFile.logoPolicy) { _ in WebResponse(headers: headers, body: logo.bytes) })
         }
+        if latency != nil { files.append(Self.route("/badge/latency.svg", latencyBadge)) }
         return files + [
             Self.route("/status.json", status), Self.route("/feed.atom", feed),
             Self.route("/badge/state.svg", stateBadge), Self.route("/badge/uptime.svg", uptimeBadge),
@@ -126,6 +130,12 @@ final class PublicSite: Sendable {
         return try await badge { Badge(uptimeOf: Self.subject(of: request), for: window.rawValue, days: Int(window.days), in: $0) }
     }
 
+    private func latencyBadge(_ request: WebRequest) async throws -> WebResponse {
+        let period: String = UptimeWindow.day.rawValue
+        guard (request.queryValue("for") ?? period) == period else { return .text("for can only be \(period)", status: 400) }
+        return try await badge { Badge(latencyOf: Self.subject(of: request), in: $0) }
+    }
+
     private static func subject(of request: WebRequest) -> Badge.Subject {
         request.queryValue("key").map { .key($0) } ?? .title(request.queryValue("title") ?? "")
     }
@@ -149,7 +159,8 @@ final class PublicSite: Sendable {
         let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
         let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
         var document: PublicDocument = selection.document(
-            documents.reader.reading(of: snapshot.view), isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
+            documents.reader.reading(of: snapshot.view), isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded,
+            latencies: latency?.current ?? [:])
         document.name = look.name
         document.link = look.link
         document.logo = look.logo.map { _ in "logo" }

@@ -71,7 +71,8 @@ async function poll() {
 function draw() {
   const current = isCurrent();
   const targets = (latest?.targets || []).map(target => current
-    ? { ...target, state: target.degraded ? "degraded" : target.state } : { ...target, state: "unknown", maintenance_until: null });
+    ? { ...target, state: target.degraded ? "degraded" : target.state }
+    : { ...target, state: "unknown", maintenance_until: null, latency: null });
   // An old copy does not know that a notice has expired.
   const notices = (latest?.notices || []).map(notice =>
     ({ ...notice, active: notice.active && (current || !notice.end || Date.parse(notice.end) > Date.now()) }));
@@ -144,6 +145,7 @@ function drawTargets(targets) {
   const open = [...document.querySelectorAll("details[open]")].map(box => box.dataset.key);
   $("groups").replaceChildren(...targets.flatMap((target, at) => [
     ...target.group && target.group !== targets[at - 1]?.group ? [el("h2", {}, target.group)] : [], card(target, open)]));
+  $("latency-key").hidden = !document.querySelector(".hours");
 }
 
 function card(target, open) {
@@ -154,7 +156,7 @@ function card(target, open) {
     el("header", {}, el("h3", {}, title), marked(el("span", {}, state), "state", state)),
     until && el("p", {}, `Maintenance until ${moment(until)}.`),
     ...planned.map(({ start, end }) => el("p", { className: "planned" }, `Maintenance is planned from ${moment(start)}, for ${duration(start, end)}.`)),
-    bars(target), el("p", {}, uptimeText(target)),
+    bars(target), el("p", {}, uptimeText(target)), target.latency && latencyChart(target.latency),
     items.length > 0 && marked(
       el("details", { open: open.includes(key) }, el("summary", {}, "Latest outages"), el("ul", {}, ...items)), "key", key));
 }
@@ -165,6 +167,36 @@ function bars({ days, down_seconds: down }) {
     return marked(el("span", { title: `${date}: ${dayWords[day] || `down for ${span(down[at])}`}` }), "day", day);
   });
   return el("div", { className: "days", role: "img", ariaLabel: `Days with downtime: ${down.filter(Boolean).length}` }, ...all);
+}
+
+function responseTime(value) {
+  if (value === "timeout") return "timed out";
+  if (value < 0.001) return "<1\u00a0ms";
+  return value < 1 ? `${Math.round(value * 1000)}\u00a0ms` : `${value.toFixed(1)}\u00a0s`;
+}
+
+const percentilesText = (p50, p95) => `median ${responseTime(p50)}, 95th percentile ${responseTime(p95)}`;
+
+function latencyChart({ start, p50, p95, hourly_p50: medians, hourly_p95: tails, example }) {
+  if (!p50) return el("p", { className: "latency" }, "No response times in the last 24 hours.");
+  const slowest = Math.max(0, ...[...medians, ...tails].filter(Number.isFinite));
+  // A timeout is taller than every number.
+  const tallest = tails.includes("timeout") ? 75 : 100;
+  function column(value, kind) {
+    const node = el("i", { className: value === "timeout" ? "timeout" : kind });
+    node.style.height = `${value === "timeout" ? 100 : tallest * value / slowest}%`;
+    return node;
+  }
+  const hours = medians.map((median, at) => el("span",
+    { title: `${moment(Date.parse(start) + 3600000 * at)}: ${median ? percentilesText(median, tails[at]) : "no response time"}` },
+    ...median ? [column(tails[at], "p95"), column(median, "p50")] : []));
+  const count = hit => tails.filter(hit).length;
+  const ariaLabel = `Hours with timeouts: ${count(tail => tail === "timeout")}. Hours without a response time: ${count(tail => !tail)}.`;
+  const axis = ["24\u00a0h ago", slowest > 0 && `highest value: ${responseTime(slowest)}`, "now"];
+  return el("figure", { className: "latency" },
+    el("figcaption", {}, example && el("b", {}, "Example data. "), `Response time in the last 24 hours: ${percentilesText(p50, p95)}.`),
+    el("div", { className: "hours", role: "img", ariaLabel }, ...hours),
+    el("div", { className: "axis" }, ...axis.map(text => el("span", {}, text))));
 }
 
 /** Rounds down, so that a period with downtime never reads 100 %. */

@@ -52,6 +52,7 @@ struct SubjectNode {
         "setup.certificate": "test_drift.py", "watch.reset-connections": "test_connection_table.py",
         "web.public-listen-address": "test_public_page.py", "web.public-name": "test_public_page.py",
         "web.public-link": "test_public_page.py", "web.public-logo": "test_public_page.py", "web.public-degraded": "test_public_page.py",
+        "web.public-latency": "test_public_latency.py",
     ]
 
     init(_ cluster: HarnessCluster) throws {
