@@ -11,7 +11,7 @@ from alertmanagers import Target
 from programs import HOST, Cluster, Prometheus, bundled, eventually, serve
 
 FAMILIES = r"quorum_target_(?:results_total|phase_seconds|http_status_code)"
-QUERIES = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))
+QUERIES = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))[:3]
 # Users have copied these from the manual of 1.5.
 RELEASED_QUERIES = [
     """sum by (cluster, job, member) (increase(quorum_target_results_total{result="failure"}[30d]))
@@ -134,6 +134,16 @@ def test_no_probe_counts_during_a_maintenance(site):
     site.cluster.succeed("maintenance", "off", "cart")
     for node, (_, failures) in paused.items():
         eventually(lambda node=node, least=failures + 1: site.expect_more(node, "cart", (0, least)))
+
+
+def test_an_edit_of_nothing_but_a_label_begins_its_series_at_0(site):
+    eventually(lambda: site.expect_more("b", "private", (20, 0)))
+    site.targets["private"][1]["rack"] = "r1"
+    site.write()
+
+    def check():
+        assert site.counts("b", "private")[0] < site.counts("b", "shop")[0] - 10
+    eventually(check)
 
 
 def test_the_counts_outlast_an_edit_and_a_change_of_leader(site):

@@ -193,7 +193,7 @@ public struct WatchOrder: Equatable, Sendable {
     /// - Complexity: O(targets × log targets)
     public var share: ProberShare { members.map { ProberShare(of: $0.voters[turn], in: targetSet, members: $0) } ?? ProberShare() }
 
-    /// Whether both orders have the same targets with the same timing, settings and maintenance. Target IDs are never reused, so the last
+    /// Whether both orders have the same targets with the same timing, labels and maintenance. Target IDs are never reused, so the last
     /// ID and the number of targets identify the set.
     func isSame(as other: WatchOrder) -> Bool {
         guard targetSet.lastID == other.targetSet.lastID, targetSet.rows.count == other.targetSet.rows.count else { return false }
@@ -205,7 +205,7 @@ public struct WatchOrder: Equatable, Sendable {
         return targetSet.targets == other.targetSet.targets
             || targetSet.targets.elementsEqual(other.targetSet.targets) {
                 $0.intervalMilliseconds == $1.intervalMilliseconds && $0.timeoutMilliseconds == $1.timeoutMilliseconds
-                    && $0.labels.lazy.filter(\.isSetting).elementsEqual($1.labels.lazy.filter(\.isSetting))
+                    && $0.labels == $1.labels
             }
     }
 }
