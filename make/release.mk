@@ -75,7 +75,7 @@ test-mixed-versions: $(CHECK_READY) former-program former-source
 	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
 		Tests/App/Acceptance/check_{spanning_outage,former_rules,former_warnings,upgraded_lists,upgraded_names,mixed_lists}.py \
 		Tests/Probing/Acceptance/check_upgraded_requests.py \
-		Tests/App/Acceptance/check_mixed_response_times.py
+		Tests/App/Acceptance/check_mixed_{response_times,histogram}.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 

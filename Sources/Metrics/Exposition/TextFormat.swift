@@ -37,6 +37,13 @@ public enum TextFormat: String, Sendable, Equatable, CaseIterable {
         return ExpositionBlock(format: self, bytes: writer.bytes)
     }
 
+    /// Renders a family's series without the header.
+    public func lines(of family: MetricFamily) -> [UInt8] {
+        var writer = ExpositionWriter(format: self, families: [family])
+        writer.writeSeries(of: family)
+        return writer.bytes
+    }
+
     /// Renders families as a whole scrape, terminator included.
     public func render(_ families: [MetricFamily]) -> [UInt8] {
         block(of: families).bytes + terminator
@@ -62,9 +69,7 @@ extension MetricFamily {
     /// The rendered series without the header, valid in both formats. Empty for a histogram, whose lines differ between the formats.
     public var lines: [UInt8] {
         if case .histogram = points { return [] }
-        var writer = ExpositionWriter(format: .text, families: [self])
-        writer.writeSeries(of: self)
-        return writer.bytes
+        return TextFormat.text.lines(of: self)
     }
 }
 

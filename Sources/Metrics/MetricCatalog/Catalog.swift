@@ -9,19 +9,24 @@ public enum Catalog {
     /// All definitions, in the order of a scrape: first the view's metrics, which only the leader exports, then each node's own. Both parts
     /// begin with the families that people look for.
     public static let all: [MetricDefinition] =
-        (committed + tracked).map(\.definition) + node.map(\.definition) + details.map(\.definition)
+        (committed + tracked).map(\.definition) + node.map(\.definition) + details.map(\.definition) + [responses.definition]
 
     private static let committed = states + view + targets + reports + decisions
     private static let node = [cluster, raft, storage, transport, host, prober, proberHealth, alerting, findings, program].flatMap { $0 }
 
     /// The families that every node exports, in the order of `all`. Families without series are included, but render as nothing.
     public static func nodeFamilies(_ facts: NodeFacts) -> [MetricFamily] {
-        node.map { $0.family(facts) } + details.map { $0.family(facts.targetDetails[...]) }
+        node.map { $0.family(facts) } + details.map { $0.family(facts.targetDetails[...]) } + [responseFamily(facts.targetHistograms[...])]
     }
 
-    /// Makes each of the last `nodeFamilies`, which come from `NodeFacts.targetDetails`, for a part of the targets.
+    /// Makes each of the `nodeFamilies` that come from `NodeFacts.targetDetails`, for a part of the targets.
     public static let detailFamilies: [@Sendable (ArraySlice<TargetDetail>) -> MetricFamily] = details.map { metric in
         { metric.family($0) }
+    }
+
+    /// Makes the last of the `nodeFamilies`, for a part of `NodeFacts.targetHistograms`.
+    public static func responseFamily(_ part: ArraySlice<TargetHistogram>) -> MetricFamily {
+        responses.family(TargetHistograms(part: part))
     }
 
     /// All families that the leader adds after its leadership check, in the order of `all`. `committedFamilies` come first, each extended

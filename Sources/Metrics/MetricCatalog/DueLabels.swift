@@ -89,7 +89,7 @@ extension DueAlert {
         let values: [String] = [name, severity, member, isPosted ? "true" : "", summary, title, url]
         var all: [(name: String, value: String)] = zip(DueLabels.names, values).map { (name: $0, value: $1) }
         all += own.map { (name: $0.name, value: $0.value) }
-        for label in listed where label.name != "severity" {
+        for label in listed where label.name != "severity" && label.name != ResponseHistogram.label {
             var name: String = label.name
             while all.contains(where: { $0.name == name }) { name = "exported_" + name }
             all.append((name, label.value))

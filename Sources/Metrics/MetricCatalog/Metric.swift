@@ -38,6 +38,11 @@ struct Metric<Facts: MetricFacts>: Sendable {
         Metric(.histogram, name, help, [], nil) { .histogram(read($0).map { [HistogramSeries($0)] } ?? []) }
     }
 
+    static func histograms(_ name: String, help: String, labels: [String], read: @escaping @Sendable (Facts) -> [HistogramSeries]) -> Metric
+    {
+        Metric(.histogram, name, help, labels, nil) { .histogram(read($0)) }
+    }
+
     /// Builds the metric's family from the facts. A family without series does not appear in a scrape.
     func family(_ facts: Facts) -> MetricFamily { family(points: points(facts)) }
 

@@ -73,6 +73,8 @@ public struct NodeFacts: Sendable {
     public var targetLatencies: [TargetLatency] = []
     /// Empty without `--watch.detail-metrics`. No target occurs twice.
     public var targetDetails: [TargetDetail] = []
+    /// Only for targets with the label `quorum_histogram`. No target occurs twice.
+    public var targetHistograms: [TargetHistogram] = []
 
     /// Creates facts with only the node's identity and Raft state. All other values start as unknown or empty.
     public init(

@@ -21,10 +21,10 @@ public struct TargetDetail: Sendable {
         /// replace those of the node, and so merge the series of all probers.
         private static let taken: [String] = ["result", "job", "instance"]
 
-        public init(_ target: Target) {
-            let listed: [Target.Label] = PublishedTarget(target).exportedLabels
+        public init(_ target: Target, alsoTaken: [String] = []) {
+            let listed: [Target.Label] = PublishedTarget(target).labels.filter(\.isOnSeries)
             let pairs: [(name: String, value: String)] = listed.filter { $0.name != "member" && $0.name != "role" }.map { label in
-                guard Self.taken.contains(label.name) else { return (label.name, label.value) }
+                guard Self.taken.contains(label.name) || alsoTaken.contains(label.name) else { return (label.name, label.value) }
                 var name: String = label.name
                 repeat { name = "exported_" + name } while listed.contains { $0.name == name }
                 return (name, label.value)

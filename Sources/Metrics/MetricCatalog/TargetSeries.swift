@@ -35,8 +35,8 @@ extension TargetFacts {
 }
 
 extension Labels {
-    /// Appends a target's labels from the target list, except for those whose name is in `ours`.
+    /// Appends a target's labels from the target list, except for those that no series has, and those whose name is in `ours`.
     func adding(_ listed: [Target.Label], besides ours: [String]) -> Labels {
-        adding(Labels(listed.compactMap { ours.contains($0.name) ? nil : ($0.name, $0.value) }))
+        adding(Labels(listed.compactMap { !$0.isOnSeries || ours.contains($0.name) ? nil : ($0.name, $0.value) }))
     }
 }

@@ -43,21 +43,30 @@ public actor ScrapeRenderer {
 
     /// Renders the rest of the scrape, which differs each time, and passes its text to `write` in parts.
     private func renderUncached(_ node: NodeFacts?, _ view: ViewFacts?, _ format: TextFormat, write: ([UInt8]) throws -> Void) throws {
-        let details: [TargetDetail] = node?.targetDetails ?? []
         var others: NodeFacts? = node
         others?.targetDetails = []
+        others?.targetHistograms = []
         var text: [UInt8] = format.block(of: (view.map(Catalog.trackedFamilies) ?? []) + (others.map(Catalog.nodeFamilies) ?? [])).bytes
-        for makeFamily in Catalog.detailFamilies {
-            var hasHeader: Bool = false
-            for start in stride(from: 0, to: details.count, by: Self.detailsPerPart) {
-                let family: MetricFamily = makeFamily(details[start...].prefix(Self.detailsPerPart))
-                guard family.points.seriesCount > 0 else { continue }
-                try write(text)
-                text = hasHeader ? family.lines : format.block(of: [family]).bytes
-                hasHeader = true
-            }
-        }
+        for makeFamily in Catalog.detailFamilies { try renderInParts(node?.targetDetails ?? [], makeFamily, format, &text, write: write) }
+        try renderInParts(node?.targetHistograms ?? [], Catalog.responseFamily, format, &text, write: write)
         try write(text + format.terminator)
+    }
+
+    /// Renders one family for `detailsPerPart` targets at a time.
+    ///
+    /// - Parameter text: the latest part, which has not been written yet.
+    private func renderInParts<Item>(
+        _ items: [Item], _ makeFamily: (ArraySlice<Item>) -> MetricFamily, _ format: TextFormat, _ text: inout [UInt8],
+        write: ([UInt8]) throws -> Void
+    ) throws {
+        var hasHeader: Bool = false
+        for start in stride(from: 0, to: items.count, by: Self.detailsPerPart) {
+            let family: MetricFamily = makeFamily(items[start...].prefix(Self.detailsPerPart))
+            guard family.points.seriesCount > 0 else { continue }
+            try write(text)
+            text = hasHeader ? format.lines(of: family) : format.block(of: [family]).bytes
+            hasHeader = true
+        }
     }
 
     private func rendered(_ view: ViewFacts, _ format: TextFormat, _ deflater: inout Deflater) throws(ZlibError) -> RenderedView {

@@ -11,6 +11,7 @@ public struct ProbeMeasurements: Sendable {
     private var entries: [Entry] = []
     /// One counter for each target, in the order of `ids`. Empty unless results are counted.
     private var counters: [ResultCounter] = []
+    public internal(set) var responses: ResponseHistograms = ResponseHistograms()
 
     /// A result behind one reference, so that copying the table is cheap.
     final class Latest: Sendable {

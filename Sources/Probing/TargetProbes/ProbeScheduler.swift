@@ -19,6 +19,8 @@ final class ProbeScheduler {
     private var ids: [TargetID] = []
     /// One plan for each target, in the order of `ids`.
     private var plans: [ProbePlan] = []
+    /// A copy of `ResponseHistograms.ids`, so that a probe of another target takes no lock.
+    private var histogramIDs: [TargetID] = []
     private var timer: IOLoop.Timer?
     private var lastStart: Int64 = 0
     private var lastReport: Int64 = 0
@@ -71,6 +73,8 @@ final class ProbeScheduler {
         // Rebuild the table outside the lock, because the node's event loop may wait for that lock.
         var measurements = owner.measurements
         measurements.keep(ids, timings: timings, countedAs: countedAs)
+        measurements.responses.keep(new.targets)
+        histogramIDs = measurements.responses.ids
         owner.results.withLock { swap(&$0.measurements, &measurements) }
         let connections: Double = plans.reduce(0) { $1.usesTCP ? $0 + Duration.seconds(1) / $1.timing.interval : $0 }
         owner.results.withLock { $0.connectionsPerSecond = connections }
@@ -91,7 +95,7 @@ final class ProbeScheduler {
     private func namesakes(of new: ProbeLoop.Order) -> [TargetID?] {
         let former: [String: (TargetID, Target)] = Dictionary((order?.targets ?? []).lazy.map { ($0.1.name, $0) }) { first, _ in first }
         return new.targets.map { _, target in
-            former[target.name].flatMap { id, namesake in namesake.withoutChecks.labels == target.withoutChecks.labels ? id : nil }
+            former[target.name].flatMap { id, namesake in namesake.hasSeriesLabels(of: target) ? id : nil }
         }
     }
 
@@ -150,6 +154,9 @@ final class ProbeScheduler {
             let isRegular: Bool = prober.ended(target, latest.result.problem, facts: facts, at: now)
             if isRegular, let counted = latest.result.counted, prober.isUndisturbed(target, at: now) {
                 owner.settings.counted?(target, counted)
+                if !histogramIDs.isEmpty, let position = histogramIDs.position(of: target) {
+                    owner.results.withLock { $0.measurements.responses.count(counted, at: position) }
+                }
             }
             return
         }

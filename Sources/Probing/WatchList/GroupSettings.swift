@@ -86,8 +86,9 @@ struct GroupSettings {
                 ? "a target can have only one parent" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
             let advice: String = isMistypedLabel ? "a label needs a colon and a space" : cure
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
-            // A check that ends at the comma would test less than the user has written.
-            if Target.Check(rawValue: entry.key) == nil { notes.ignore(first.place, finding) } else { notes.refuse(first.place, finding) }
+            // A check that ends at the comma would test less than the user has written, and a histogram would lack bounds.
+            let isError: Bool = Target.Check(rawValue: entry.key) != nil || entry.key == ResponseHistogram.label
+            if isError { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }
         }
     }
 

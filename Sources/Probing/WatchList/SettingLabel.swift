@@ -9,7 +9,8 @@ public enum SettingLabel {
     private static let prefix: String = "quorum_"
     private static let names: [String] =
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
-        + [Dependencies.label, OwnHolds.label, Target.unmaskedName.name] + Target.Check.allCases.map(\.rawValue)).sorted()
+        + [Dependencies.label, OwnHolds.label, ResponseHistogram.label, Target.unmaskedName.name] + Target.Check.allCases.map(\.rawValue))
+        .sorted()
 
     /// Whether the label is a setting, or may be a mistyped one. Most labels are neither, and this quick test saves all others for them.
     static func mayConcern(_ label: Target.Label) -> Bool {
@@ -18,14 +19,14 @@ public enum SettingLabel {
         return false
     }
 
-    /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
-    /// target without its check would look healthy.
+    /// The error for a setting that does not exist, or for a check or a histogram with a bad value; nil otherwise. A warning would not be
+    /// enough, because a target without its check would look healthy.
     ///
     /// - Parameters:
     ///   - all: the target's labels, because the type of its DNS records decides which answers are valid.
     ///   - patterns: the budget of the whole list.
     public static func error(in label: Target.Label, among all: [Target.Label], patterns: PatternBudget = PatternBudget()) -> String? {
-        guard let check = label.check else { return unknownSetting(label) }
+        guard let check = label.check else { return unknownSetting(label) ?? invalidBounds(label) }
         let context: [Target.Label] = check == .dnsAnswer ? all.filter { $0.check == .dnsType } : []
         // A wrong type has its own error.
         guard TargetChecks(context).errors.isEmpty else { return nil }
@@ -81,6 +82,12 @@ public enum SettingLabel {
         return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
     }
 
+    /// A warning would not be enough, because an alert that reads a missing histogram never fires.
+    private static func invalidBounds(_ label: Target.Label) -> String? {
+        guard label.name == ResponseHistogram.label else { return nil }
+        return allowedInstead(of: label).map { "the label \(label.name) is \(label.value.quoted); allowed: \($0)" }
+    }
+
     private static func allowedInstead(of label: Target.Label) -> String? {
         if label.name == publication { return ["true", "false"].contains(label.value.lowercased()) ? nil : "true, false" }
         if label.name == Target.unmaskedName.name { return ["true", "false"].contains(label.value) ? nil : "true, false" }
@@ -90,6 +97,11 @@ public enum SettingLabel {
         if label.name == OwnHolds.label {
             guard OwnHolds.milliseconds(in: label.value) == nil else { return nil }
             return "a duration such as 90s or 10m, from 0s to \(DurationText.format(OwnHolds.longest))"
+        }
+        if label.name == ResponseHistogram.label {
+            guard ResponseHistogram.bounds(in: label.value) == nil else { return nil }
+            return "true, false, or up to \(ResponseHistogram.maximumBounds) ascending durations in whole milliseconds from 1ms to "
+                + "\(DurationText.format(ResponseHistogram.highestBound)), such as \"100ms,300ms,1s\""
         }
         return WarningSetting(rawValue: label.name).flatMap { $0.accepts(label.value) ? nil : $0.allowed }
     }

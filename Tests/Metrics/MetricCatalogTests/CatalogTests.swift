@@ -26,8 +26,9 @@ import Testing
             #expect(family.type == definition.type && family.unit == definition.unit && family.help == definition.help)
             for labels in family.labelSets {
                 guard labels.contains("role"), definition.targetLabels.contains("role") else {
-                    // These two also have the labels of the target list.
-                    let hasListed = ["quorum_alert_due", "quorum_target_results_total"].contains(family.name)
+                    // These also have the labels of the target list.
+                    let withListed = ["quorum_alert_due", "quorum_target_results_total", "quorum_target_response_seconds"]
+                    let hasListed = withListed.contains(family.name)
                     #expect(labels.filter { !hasListed || definition.labels.contains($0) } == definition.labels, "\(family.name)")
                     continue
                 }

@@ -37,6 +37,12 @@ extension ExampleFacts {
         facts.targetDetails = [
             TargetDetail(target: TargetDetail.Name(Target(name: "db1:5432", address: "db1:5432")), successes: 0, failures: 0), shop,
         ]
+        var timed = listed
+        timed.labels += [Target.Label(name: "le", value: "own"), Target.Label(name: "quorum_histogram", value: "100ms,1s,1m")]
+        var responses = ResponseHistogram(bounds: timed.histogramBounds)
+        responses.count(.success(.nanoseconds(123_456_789)))
+        responses.count(.timeout(.seconds(5)))
+        facts.targetHistograms = [TargetHistogram(TargetHistogram.Layout(timed), responses)]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true

@@ -83,6 +83,10 @@ import Zlib
             if [600, 1_599].contains(number) { (detail.phases, detail.httpStatus) = ([("tls", .milliseconds(number))], 200) }
             return detail
         }
+        node.targetHistograms = (0..<count).map { number in
+            let target = Target(name: "t\(number)", address: "t:1", labels: [Target.Label(name: "quorum_histogram", value: "1s")])
+            return TargetHistogram(TargetHistogram.Layout(target), ResponseHistogram(bounds: target.histogramBounds))
+        }
         for format in TextFormat.allCases {
             for view in [cluster.facts, nil] {
                 let expected = format.render((view.map(Catalog.viewFamilies) ?? []) + Catalog.nodeFamilies(node))

@@ -12,8 +12,8 @@ from programs import Prometheus, bundled, eventually, serve
 from pytest import approx
 
 PAGE = bundled("docs/own-alerts.md", {"interval: 1m": "interval: 2s", "for: 5m": "for: 30s"})
-OF_TARGETS, OF_PROBERS, OF_TEAM = re.findall(r"(?s)```promql\n(.*?)```", PAGE)
-_, ALERT = re.findall(r"(?s)```yaml\n(.*?)```", PAGE)
+OF_TARGETS, OF_PROBERS, OF_TEAM = re.findall(r"(?s)```promql\n(.*?)```", PAGE)[:3]
+ALERT = re.findall(r"(?s)```yaml\n(.*?)```", PAGE)[1]
 PAGES, RESULTS = 20, 5000
 
 

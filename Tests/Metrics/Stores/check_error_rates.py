@@ -16,7 +16,7 @@ from network import Host, Network
 from programs import HOST, Prometheus, bundled, eventually, serve
 from pytest import approx
 
-_, OF_PROBERS, OF_TEAM = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))
+_, OF_PROBERS, OF_TEAM = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))[:3]
 FLAGS = ["--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=500ms", "--watch.detail-metrics"]
 # A probe that times out takes four slots.
 MODULES = {"modules": {"http": {"prober": "http", "timeout": "1.9s"}, "ping": {"prober": "icmp", "timeout": "1.9s"}}}

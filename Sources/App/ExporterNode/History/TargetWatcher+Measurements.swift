@@ -93,6 +93,12 @@ extension TargetWatcher {
         }
         return details
     }
+
+    /// The histograms of the targets that this node probes, and that have the label `quorum_histogram`.
+    func histograms(layouts: TargetLabelCache<TargetHistogram.Layout>) -> [TargetHistogram] {
+        guard let responses = measurements?.responses else { return [] }
+        return zip(layouts.of(responses.targets), responses.histograms).map { TargetHistogram($0, $1) }
+    }
 }
 
 extension ProbeResult {

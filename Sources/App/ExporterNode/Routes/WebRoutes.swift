@@ -33,6 +33,7 @@ struct WebRoutes: Sendable {
     var responseTimes: ResponseTimeSource?
     let latencyNames: TargetLabelCache<TargetLatency.Name> = TargetLabelCache { TargetLatency.Name($0.name) }
     let detailNames: TargetLabelCache<TargetDetail.Name> = TargetLabelCache { TargetDetail.Name($0) }
+    let histogramLayouts: TargetLabelCache<TargetHistogram.Layout> = TargetLabelCache { TargetHistogram.Layout($0) }
 
     var inspection: NodeInspection {
         NodeInspection(driver: driver, facts: facts, startedAt: documents.freshness.startedAt.monotonic, polledSources: polledSources)
@@ -74,6 +75,7 @@ struct WebRoutes: Sendable {
         if facts.ownList.isProtected { node.targetListHeld = facts.ownList.isHeld }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.targetSet, names: latencyNames) }
         node.targetDetails = facts.watcher.details(of: snapshot.view.targetSet, names: detailNames)
+        node.targetHistograms = facts.watcher.histograms(layouts: histogramLayouts)
         return try await scrape(node: node, view: view, request)
     }
 
