@@ -52,4 +52,5 @@ def build() -> Board:
         .collapsed(15, "Failed probes and phases", [
             *line(9, (16, 14, targets.failed_by_target), (17, 10, targets.failed_by_prober)), *line(9, (18, 24, targets.phases)),
         ])
+        .collapsed(19, "Response times", line(9, (20, 24, targets.response_times)))
     )

@@ -250,3 +250,16 @@ phases = graph(
         quantile by(cluster,job,phase)(0.5,
           max by(cluster,job,instance,member,phase)(quorum_target_phase_seconds{@clusters,member=~"$target"})
         )"""})
+
+# A prober without responses has the percentile NaN, which would count as the lowest value.
+response_times = graph(
+    "Response time, 95th percentile",
+    "The median of the probers, for the 20 slowest selected targets with the label quorum_histogram. It is only as exact as the "
+    "bounds. A line at the highest bound, which is 10 s by default, means that over 5 % of the responses were slower or timed out.", "s",
+    {"{{member}} {{cluster}}": """
+        topk(20,
+          quantile by(cluster,job,member)(0.5, histogram_quantile(0.95,
+            sum by(cluster,job,member,instance,le)(rate(quorum_target_response_seconds_bucket{@clusters,@search}[$__rate_interval]))
+          ) >= 0)
+          @filtered
+        )"""}).no_value("No data. Give a target the label quorum_histogram: true.")

@@ -108,6 +108,10 @@ class Phase:
             yield "quorum_target_results_total", own | {"result": "failure"}, failures if target in self.lossy else 0
             yield "quorum_target_phase_seconds", own | {"phase": "connect"}, 0.25
             yield "quorum_target_phase_seconds", own | {"phase": "processing"}, target
+            if target in self.lossy:
+                # The third node's responses all time out.
+                for bound, count in {"0.1": 0, "0.2": 0 if number == 2 else float, "+Inf": float}.items():
+                    yield "quorum_target_response_seconds_bucket", own | {"le": bound}, count
 
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term

@@ -153,7 +153,7 @@ def test_queries_fit_the_limit_of_victoriametrics_with_forty_urls(dashboard) -> 
 def test_the_queries_stay_short() -> None:
     lengths = [len(re.sub(r"\n *", "", query)) for path in FILES for query in queries_of(load(path)) if "(" in query]
     assert max(lengths) <= 1200
-    assert statistics.median(lengths) < 300 and sum(lengths) <= 30_400
+    assert statistics.median(lengths) < 300 and sum(lengths) <= 30_800
 
 
 def test_a_panels_query_has_lines_that_fit_the_editor(dashboard) -> None:

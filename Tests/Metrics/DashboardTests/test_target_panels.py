@@ -187,3 +187,9 @@ def test_failed_probes_follow_the_filters(show, filters):
 def test_without_detail_metrics_the_row_says_how_to_get_them(show):
     screen = show("healthy")
     assert "--watch.detail-metrics" in screen["Failed probes by target"] == screen["Failed probes by prober"]
+
+
+@pytest.mark.parametrize("filters, is_shown", [
+    ({}, True), ({"label": "rack", "value": "r1"}, True), ({"label": "rack", "value": "r0"}, False), ({"search": "db2"}, False)])
+def test_the_percentile_of_response_times_is_the_median_of_the_probers(show, filters, is_shown):
+    assert show("lossy", **filters)["Response time, 95th percentile"] == ({"db1 lossy": approx(0.195)} if is_shown else {})
