@@ -35,6 +35,11 @@ bench-interfaces: servers $(PROGRAM_READY)
 	@$(call require,python3 curl jq)
 	python3 -B Tests/App/Acceptance/bench_interfaces.py $(PROGRAM) $(BENCH_INTERFACES_OPTIONS)
 
+## measures the costs of 90 days of response times, and times their charts and reports
+bench-response-times: servers $(PROGRAM_READY)
+	@$(call require,python3 curl clang)
+	python3 -B Tests/App/Acceptance/bench_response_times.py $(PROGRAM) $(BENCH_RESPONSE_TIMES_OPTIONS)
+
 ## measures a cluster across sites, beside etcd
 bench-sites: $(PROGRAM_READY) $(ETCD)
 	@$(call require,python3 iproute2 util-linux)
