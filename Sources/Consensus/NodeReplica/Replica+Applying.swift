@@ -63,9 +63,9 @@ extension Replica {
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
         if round.targetSet != nil { planners?.judgeAgain(at: moment.monotonic) }
-        if round.targetSet?.change != nil {
+        if let change = round.targetSet?.change {
             targetsOrMembersChanged()
-            targetsToReplay += view.targetSet.rows.count
+            if change.changesTargets { targetsToReplay += view.targetSet.rows.count }
         }
         if round.maintenanceDates != nil { planners?.targetsOrMembersChanged() }
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that

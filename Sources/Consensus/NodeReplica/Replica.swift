@@ -37,7 +37,7 @@ public struct Replica: Sendable {
     /// Set when the view has uptime history that did not come from this node's log. A restart would lose that history, so a snapshot must
     /// be taken to store it.
     var wantsSnapshot = false
-    /// For each change of the target set since the last snapshot, the number of targets. A restart goes through all of them again.
+    /// For each edit of the targets since the last snapshot, the number of targets. A restart goes through all of them again.
     var targetsToReplay: Int = 0
     var isEncodingSnapshot = false
     /// When this node took or received its newest snapshot. For a snapshot that was loaded at the start, it is the wall time of the

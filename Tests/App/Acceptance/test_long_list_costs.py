@@ -24,10 +24,11 @@ def test_edits_of_a_long_list_cause_a_snapshot_so_that_a_restart_need_not_replay
         return cluster.metrics()["quorum_snapshots_taken_total"]
     apply(cluster, 3000, {})
     apply(cluster, 3000, {}, edit=1)
-    assert snapshots() == 0
-    # These change the target set as an edit does, and cost the test less.
     for number in range(30):
         cluster.succeed("maintenance", "on", f"host-{number}", "--for", "1h", "--reason", "r")
+    assert snapshots() == 0
+    for edit in range(2, 31):
+        apply(cluster, 3000, {}, edit=edit)
 
     def has_one():
         assert snapshots() == 1
@@ -37,7 +38,7 @@ def test_edits_of_a_long_list_cause_a_snapshot_so_that_a_restart_need_not_replay
 
     def has_all():
         assert json.loads(cluster.get("/api/v1/targets?state=maintenance"))["total"] == 30
-        assert json.loads(cluster.get("/api/v1/targets?label=edit:1"))["total"] == 1
+        assert json.loads(cluster.get("/api/v1/targets?label=edit:30"))["total"] == 1
     eventually(has_all)
 
 

@@ -80,7 +80,7 @@ public struct TargetSetChange: Equatable, Sendable {
     /// them has less history, and fetches the history of another replica.
     public var heirs: [Heir] = []
 
-    var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
+    public var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
 
     public struct Heir: Equatable, Sendable {
         /// The new target's index in `added`.
