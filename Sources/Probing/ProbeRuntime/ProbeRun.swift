@@ -278,7 +278,7 @@ public final class ProbeRun {
         result.traffic = traffic
         result.isBlemish = isBlemish
         result.doubt = doubt
-        result.hasOpenedStream = hasOpenedStream && !speaksToProxy
+        result.hasOpenedStream = hasOpenedStream && !(speaksToProxy && phases.last?.name == "proxy")
         trial = nil
         race = nil
         result.loginObstacle = loginObstacle

@@ -51,8 +51,11 @@ def test_timeouts_are_slow_and_other_failures_have_no_time(start_cluster, cleanu
     site = start_timed_site(cleanup)
     quiet = cleanup.enter_context(socket.socket(type=socket.SOCK_DGRAM))
     quiet.bind(("127.0.0.1", 0))
-    (tmp_path / "modules.yml").write_text("modules: {lookup: {prober: dns, timeout: 300ms, dns: {query_name: a.test}}}")
+    (tmp_path / "modules.yml").write_text(json.dumps({"modules": {
+        "lookup": {"prober": "dns", "timeout": "300ms", "dns": {"query_name": "a.test"}},
+        "proxied": {"prober": "http", "timeout": "1s", "http": {"proxy_url": start_timed_site(cleanup, hanging_share=1)}}}}))
     write_list(tmp_path, {
+        "proxied": (site + "/slow", {"module": "proxied"}),
         "slow": (site + "/slow", {"__watch_timeout__": "1s"}), "good": (site + "/good", {}), "refusing": (free_addresses(1)[0], {}),
         "lost": (f"127.0.0.1:{quiet.getsockname()[1]}", {"module": "lookup"}), "own": (site + "/own", {"quorum_probers": "b,x"})})
     cluster = start_cluster(*FLAGS, "--probe.config-file=modules.yml")
@@ -62,11 +65,13 @@ def test_timeouts_are_slow_and_other_failures_have_no_time(start_cluster, cleanu
         document = json.loads(cluster.get("/api/v1/uptime?for=30d", "c"))
         assert [(one["name"], one["reason"]) for one in document.get("missing_probers", [])] == [("x", "not_a_voter")]
         rows = {row["name"]: row.get("response_times", {}) for row in document["targets"]}
-        assert rows["slow"].get("p95_timed_out") and 0.05 < rows["slow"]["failed_ratio"] < 0.25
+        assert len([row for row in rows.values() if row]) == 6 and rows["slow"].get("p95_timed_out")
+        assert 0.05 < rows["slow"]["failed_ratio"] < 0.25
         return rows
     rows = eventually(report)
     assert "p95_seconds" not in rows["slow"] and 0.045 < rows["slow"]["p50_seconds"] < 1
     assert 0.045 < rows["good"]["p50_seconds"] <= rows["good"]["p95_seconds"]
+    assert rows["proxied"]["p50_timed_out"]
     for name in ["refusing", "lost"]:
         assert rows[name] == {"failed_ratio": 1, "probes": rows[name]["probes"]}
     counts(cluster, "own", 1, probers="b")

@@ -13,7 +13,7 @@ def start_timed_site(stack, hanging_share=0.13):
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
-            if self.path == "/slow" and chance.random() < hanging_share:
+            if self.path.endswith("/slow") and chance.random() < hanging_share:
                 self.connection.settimeout(60)
                 self.connection.recv(1)
                 return
