@@ -6,8 +6,8 @@ import SQLite
 /// Every call may block on the disk.
 ///
 ///     var file = ResponseFile(directory: storage, tally: tally) { true }
-///     file.follow(targets, ids: ids)
-///     file.advance(to: now, isKnown: true)   // writes the tally once its hour has ended
+///     file.follow(targets, ids: ids, isCurrent: true)
+///     file.writeEndedHours()
 ///     file.reply(to: query)
 ///     file.flush()
 ///
@@ -20,17 +20,13 @@ public struct ResponseFile: Sendable {
     /// Nil until the file has been read.
     private var index: SeriesIndex?
     /// The list that waits for `index`.
-    private var waitingList: (targets: [Target], ids: [TargetID])?
-    /// The hour to which the tally belongs, and whether the cluster's time has told it.
-    private var hour: (number: Int64, isKnown: Bool)?
+    private var waitingList: (targets: [Target], ids: [TargetID], isCurrent: Bool)?
     /// The counts that have left the tally and are not in the file yet, oldest hour first.
     private var unwritten: [(hour: Int64, counts: [Slot: ResponseCounts])] = []
     private var failure: String?
     private var isWriteOwed: Bool = false
 
     public static let name: String = "response-times.sqlite"
-    /// While the file cannot be written, only this many hours wait in memory.
-    private static let maximumUnwrittenHours: Int = 2
     /// For how many targets the sums are in memory at once.
     private static let batchSize: Int = 128
 
@@ -56,23 +52,24 @@ public struct ResponseFile: Sendable {
 
     private var damagedPath: String { path + ".damaged" }
 
-    /// Takes the present list of targets.
+    /// Takes the node's list of targets.
     ///
-    /// - Parameter ids: ascending.
-    public mutating func follow(_ targets: [Target], ids: [TargetID]) {
-        waitingList = (targets, ids)
+    /// - Parameters:
+    ///   - ids: ascending.
+    ///   - isCurrent: false while the node replays its log after a start. The list may then be older than the one that the file knows.
+    public mutating func follow(_ targets: [Target], ids: [TargetID], isCurrent: Bool) {
+        waitingList = (targets, ids, isCurrent)
         load()
     }
 
-    /// Tells the time. Call this at least once before `flush` and `reply`.
-    ///
-    /// - Parameter isKnown: false while `time` is only this machine's clock. The counts so far then move to the cluster's time once that is
-    ///   known.
-    public mutating func advance(to time: WallTime, isKnown: Bool) {
-        let number: Int64 = Hours.number(at: time)
-        if let former = hour, former.number != number, former.isKnown || !isKnown { flush() }
-        hour = (number, isKnown)
-        if isKnown { index?.begin(hour: number) }
+    public mutating func writeEndedHours() {
+        guard index != nil else { return }
+        if tally.hasClosedHour {
+            setAside(tally.takeHours(withPresent: false))
+            isWriteOwed = true
+        }
+        if isWriteOwed, failure == nil { write() }
+        if let hour = tally.knownHour { index?.begin(hour: hour) }
     }
 
     /// Tries again what has failed.
@@ -86,8 +83,8 @@ public struct ResponseFile: Sendable {
     /// Writes all counts so far.
     public mutating func flush() {
         load()
-        guard let index else { return }
-        for (id, counts) in tally.takeAll() { if let slot = index.series(of: id)?.slot { setAside(counts, in: slot) } }
+        guard index != nil else { return }
+        setAside(tally.takeHours(withPresent: true))
         write()
     }
 
@@ -109,9 +106,8 @@ public struct ResponseFile: Sendable {
             for (number, hours) in query.ranges.enumerated() {
                 let stored: [Slot: ResponseCounts] = try table?.sums(of: slots.flatMap(\.self), during: hours) ?? [:]
                 let sources: [[Slot: ResponseCounts]] = [stored] + unwritten.filter { hours.range.contains($0.hour) }.map(\.counts)
-                let hasTally: Bool = hour.map { hours.range.contains($0.number) } ?? false
                 for (position, own) in zip(batch, slots) {
-                    var sum: ResponseCounts = (hasTally ? tally.counts(of: query.targets[position]) : nil) ?? ResponseCounts()
+                    var sum: ResponseCounts = tally.counts(of: query.targets[position], during: hours)
                     for source in sources { for slot in own { if let counts = source[slot] { sum.add(counts) } } }
                     cells[position * query.ranges.count + number] = sum.figures
                 }
@@ -144,22 +140,31 @@ public struct ResponseFile: Sendable {
             }
         }
         guard let former = index, let list = waitingList.take() else { return }
+        guard list.isCurrent || !former.ids.isEmpty else {
+            index?.recognise(list.targets, ids: list.ids)
+            return
+        }
+        if !former.ids.isEmpty, tally.hasClosedHour { writeEndedHours() }
         index?.follow(list.targets, ids: list.ids)
         // The counts of a removed target, and those that a new twin shares, stay in the former slot.
-        for (id, series) in zip(former.ids, former.listed) where index?.series(of: id)?.slot != series.slot {
-            if let counts = tally.take(id) { setAside(counts, in: series.slot) }
+        let moved: [TargetID] = zip(former.ids, former.listed).compactMap { index?.series(of: $0)?.slot != $1.slot ? $0 : nil }
+        setAside([tally.take(moved)], by: former)
+    }
+
+    private mutating func setAside(_ hours: [ResponseTally.Hour], by former: SeriesIndex? = nil) {
+        guard let index = former ?? index else { return }
+        for (hour, all) in hours {
+            for (id, counts) in all {
+                guard let slot = index.series(of: id)?.slot else { continue }
+                if unwritten.last?.hour != hour { unwritten = unwritten.suffix(ResponseTally.maximumWaitingHours - 1) + [(hour, [:])] }
+                unwritten[unwritten.count - 1].counts[slot, default: ResponseCounts()].add(counts)
+            }
         }
     }
 
-    private mutating func setAside(_ counts: ResponseCounts, in slot: Slot) {
-        guard let hour = hour?.number else { return }
-        if unwritten.last?.hour != hour { unwritten = unwritten.suffix(Self.maximumUnwrittenHours - 1) + [(hour, [:])] }
-        unwritten[unwritten.count - 1].counts[slot, default: ResponseCounts()].add(counts)
-    }
-
     private mutating func write() {
-        guard let index, !unwritten.isEmpty else { return }
-        isWriteOwed = true
+        isWriteOwed = !unwritten.isEmpty
+        guard let index, isWriteOwed else { return }
         guard hasRoom() else { return failure = "the disk of \(path) is almost full" }
         let written: Void? = attempt { [unwritten] path in
             let table: ResponseTable = try ResponseTable(path: path)

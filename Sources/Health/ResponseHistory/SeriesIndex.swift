@@ -14,9 +14,11 @@ import ClusterHealth
 struct SeriesIndex: Sendable {
     /// The series of the last list.
     private(set) var listed: [Series] = []
-    /// The IDs and the targets of `listed`. Both are empty until this process has seen a list.
+    /// The IDs and the targets of `listed`. Both are empty until this process has seen a current list.
     private(set) var ids: [TargetID] = []
     private var targets: [Target] = []
+    /// Until then, the position in `listed` of each target whose name it has.
+    private var recognised: [TargetID: Int] = [:]
     /// The series of removed targets, each with the `runningHours` of its removal.
     private var departed: [(series: Series, at: Int64)] = []
     private var nextSlot: Slot = 0
@@ -37,7 +39,16 @@ struct SeriesIndex: Sendable {
         nextSlot = Slot(names.count)
     }
 
-    func series(of id: TargetID) -> Series? { ids.position(of: id).map { listed[$0] } }
+    func series(of id: TargetID) -> Series? { (ids.position(of: id) ?? recognised[id]).map { listed[$0] } }
+
+    /// Takes a list that may be outdated. Its targets get the series with their names, and no history changes hands.
+    mutating func recognise(_ targets: [Target], ids: [TargetID]) {
+        let byName: [UInt64: Int] = positionsByName
+        recognised = [:]
+        for (id, target) in zip(ids, targets) { recognised[id] = byName[NameKey.of(target.name)] }
+    }
+
+    private var positionsByName: [UInt64: Int] { Dictionary(listed.indices.map { (listed[$0].keys.name, $0) }) { first, _ in first } }
 
     mutating func begin(hour: Int64) {
         guard exchange(&lastHour, with: hour) != hour else { return }
@@ -58,7 +69,7 @@ struct SeriesIndex: Sendable {
         let keys: [Series.Keys] = zip(newIDs, newTargets).map { id, target in
             ids.position(of: id).flatMap { targets[$0] == target ? listed[$0].keys : nil } ?? Series.Keys(target)
         }
-        let byName: [UInt64: Int] = Dictionary(listed.indices.map { (listed[$0].keys.name, $0) }) { first, _ in first }
+        let byName: [UInt64: Int] = positionsByName
         // For each target, the position of the series that it continues, among `listed` and then `departed`.
         var sources: [Int?] = keys.map { byName[$0.name] }
         let staying: Set<Int> = Set(sources.compactMap(\.self))
@@ -85,6 +96,7 @@ struct SeriesIndex: Sendable {
         }
         listed = continued
         ids = newIDs
+        recognised = [:]
         targets = newTargets
     }
 

@@ -11,6 +11,7 @@ private final class Node: @unchecked Sendable {
     lazy var file = open()
     private(set) var hour: Int64 = 500_004
     var hasRoom = true
+    var hangs = false
     private var listed: [(id: TargetID, target: Target)] = []
     private var lastID: UInt32 = 0
 
@@ -32,23 +33,25 @@ private final class Node: @unchecked Sendable {
             lastID += 1
             return (listed.first { ($0.target.name, $0.target.address) == (target.name, target.address) }?.id ?? TargetID(lastID), target)
         }.sorted { $0.id < $1.id }
-        if isRunning { file.follow(listed.map(\.target), ids: listed.map(\.id)) }
+        if isRunning { file.follow(listed.map(\.target), ids: listed.map(\.id), isCurrent: true) }
     }
 
     func wait(hours: Int64) {
         hour += hours
-        file.advance(to: now, isKnown: true)
+        tally.advance(to: now, isKnown: true)
+        if !hangs { file.writeEndedHours() }
     }
 
     func probe(times: Int = 1) { for (id, _) in listed { for _ in 0..<times { tally.add(.success(.milliseconds(20)), of: id) } } }
 
-    func restart(isClean: Bool, isTimeKnown: Bool = true, meanwhile: () throws -> Void = {}) throws {
+    func restart(isClean: Bool, isTimeKnown: Bool = true, replaying: [Target] = [], meanwhile: () throws -> Void = {}) throws {
         if isClean { file.flush() }
         try meanwhile()
         tally = ResponseTally()
         file = open()
-        file.follow(listed.map(\.target), ids: listed.map(\.id))
-        file.advance(to: isTimeKnown ? now : WallTime(milliseconds: 0), isKnown: isTimeKnown)
+        file.follow(replaying, ids: replaying.indices.map { TargetID(UInt32($0 + 1)) }, isCurrent: false)
+        file.follow(listed.map(\.target), ids: listed.map(\.id), isCurrent: true)
+        tally.advance(to: isTimeKnown ? now : WallTime(milliseconds: 0), isKnown: isTimeKnown)
     }
 
     func reply(_ ranges: [Hours]) -> ResponseReply { file.reply(to: ResponseQuery(targets: listed.map(\.id), ranges: ranges)) }
@@ -129,6 +132,29 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         try node.restart(isClean: true)
         node.list(before)
         #expect(node.probes().values.sorted() == [3, 4, 4, 4, 4])
+    }
+
+    @Test func `an older list in the log changes no history at a restart`() throws {
+        let node = try Node([site("web", "https://x.example")])
+        node.probe(times: 10)
+        node.list([site("web", "https://y.example")])
+        node.list([site("web", "https://y.example"), site("legacy", "https://x.example")])
+        node.probe()
+        try node.restart(isClean: true, replaying: [site("web", "https://x.example")])
+        #expect(node.probes() == ["web": 11, "legacy": 1])
+    }
+
+    @Test func `a hung disk moves no probe to another hour`() throws {
+        let node = try Node()
+        node.hangs = true
+        for times in 1...4 {
+            node.probe(times: times)
+            node.wait(hours: 1)
+        }
+        node.hangs = false
+        node.wait(hours: 0)
+        try node.restart(isClean: false)
+        #expect(node.reply(Hours.steps(of: .day, at: node.now)).figures?.suffix(5).map { $0?.probes } == [nil, nil, 3, 4, nil])
     }
 
     @Test func `twins share the past and not the future`() throws {

@@ -12,6 +12,7 @@ import Synchronization
 /// hung disk blocks no caller for long.
 final class ResponseRecorder: Service {
     private let driver: NodeDriver
+    private let tally: ResponseTally
     private let findings: FindingBoard
     private let member: String
     private let lane: BlockingLane = BlockingLane(name: "response times", timeout: .seconds(5))
@@ -21,22 +22,19 @@ final class ResponseRecorder: Service {
 
     private struct Disk {
         var file: ResponseFile
-        var told: Situation?
+        var told: List?
     }
 
-    /// All that the file must follow.
-    private struct Situation: Equatable {
+    /// What tells one list of targets from another.
+    private struct List: Equatable {
         let lastID: TargetID
-        /// Nil while the node has not read its list yet. An empty list would count as the removal of all targets.
-        let targets: [Target]?
-        let hour: Int64
-        let isTimeKnown: Bool
+        let targets: [Target]
+        let isCurrent: Bool
 
-        init(_ snapshot: ReplicaSnapshot, at wall: WallTime) {
+        init(_ snapshot: ReplicaSnapshot) {
             lastID = snapshot.view.targetSet.lastID
-            targets = snapshot.caughtUp || !snapshot.view.targetSet.targets.isEmpty ? snapshot.view.targetSet.targets : nil
-            hour = Hours.number(at: wall)
-            isTimeKnown = snapshot.agreedTime != nil
+            targets = snapshot.view.targetSet.targets
+            isCurrent = snapshot.caughtUp
         }
     }
 
@@ -45,10 +43,13 @@ final class ResponseRecorder: Service {
     private static let reservedBytes: UInt64 = 48 << 20
     /// The interval at which a failure is tried again, and the finding is checked.
     private static let upkeepSeconds: Int = 10
+    /// For how long a stop waits for a slow disk. The whole shutdown may take 15 s.
+    private static let longestStop: Duration = .seconds(8)
     private static let hangsAfter: Duration = .seconds(30)
 
     init(_ configuration: NodeConfiguration, tally: ResponseTally, driver: NodeDriver, findings: FindingBoard) {
         self.driver = driver
+        self.tally = tally
         self.findings = findings
         member = configuration.cluster.member
         let directory: String = configuration.storagePath
@@ -59,25 +60,43 @@ final class ResponseRecorder: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown { await self.follow() }
-        await use(mayBeRefused: false) { $0.flush() }
+        let deadline: ContinuousClock.Instant = .now + Self.longestStop
+        while ContinuousClock.now < deadline {
+            let problem: ResponseFile.Problem?? = await turns.take(within: deadline - .now) {
+                await self.use { file in
+                    file.flush()
+                    return file.problem
+                }
+            }
+            if let problem { return report(problem) }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        report(.failing("the disk is too slow to store them before the node stops"))
     }
 
     /// This node's own figures. Nil if the disk is too slow or too busy.
-    func reply(to query: ResponseQuery) async -> ResponseReply? { await use { $0.reply(to: query) } }
+    func reply(to query: ResponseQuery, within timeout: Duration) async -> ResponseReply? {
+        await turns.take(within: timeout) { await self.use { $0.reply(to: query) } }
+    }
 
     private func follow() async {
-        var seen: Situation?
+        var seen: (list: List, hour: Int64)?
         for second in 0... {
-            let situation: Situation = Situation(driver.snapshot, at: driver.wall)
+            let snapshot: ReplicaSnapshot = driver.snapshot
+            let wall: WallTime = SystemClock.moment().wall(by: snapshot.agreedTime)
+            tally.advance(to: wall, isKnown: snapshot.agreedTime != nil)
+            let present: (list: List, hour: Int64) = (List(snapshot), Hours.number(at: wall))
             let isUpkeep: Bool = second.isMultiple(of: Self.upkeepSeconds)
-            if isUpkeep || situation != seen {
-                let problem: ResponseFile.Problem?? = await use(mayBeRefused: false) { file in
-                    if isUpkeep { file.retry() }
-                    return file.problem
+            if isUpkeep || present.list != seen?.list || present.hour != seen?.hour {
+                let problem: ResponseFile.Problem?? = await turns.take {
+                    await self.use { file in
+                        if isUpkeep { file.retry() }
+                        return file.problem
+                    }
                 }
                 if let problem { report(problem) }
             }
-            seen = situation
+            seen = present
             do { try await Task.sleep(for: .seconds(1)) } catch { return }
         }
     }
@@ -92,30 +111,23 @@ final class ResponseRecorder: Service {
         findings.report([finding], from: "response times")
     }
 
-    /// Brings the file up to date, and then runs `body` on it.
-    @discardableResult
-    private func use<Value: Sendable>(mayBeRefused: Bool = true, _ body: @escaping @Sendable (inout ResponseFile) -> Value) async -> Value?
-    {
-        await turns.take(mayBeRefused: mayBeRefused) { [self] () -> Value? in
-            switch await lane.run({ self.work(body) }) {
-            case .returned(let value, _): return value
-            case .occupied(let since) where since > Self.hangsAfter: report(.failing("the disk does not finish a call"))
-            case .occupied, .timedOut: break
-            }
-            return nil
+    /// Brings the file up to date, and then runs `body` on it. Call this only in a turn.
+    private func use<Value: Sendable>(_ body: @escaping @Sendable (inout ResponseFile) -> Value) async -> Value? {
+        switch await lane.run({ self.work(body) }) {
+        case .returned(let value, _): return value
+        case .occupied(let since) where since > Self.hangsAfter: report(.failing("the disk does not finish a call"))
+        case .occupied, .timedOut: break
         }
+        return nil
     }
 
     private func work<Value: Sendable>(_ body: @Sendable (inout ResponseFile) -> Value) -> Value {
         let snapshot: ReplicaSnapshot = driver.snapshot
-        let wall: WallTime = driver.wall
-        let situation: Situation = Situation(snapshot, at: wall)
+        let list: List = List(snapshot)
         return disk.withLock { disk in
-            if let targets = situation.targets, targets != disk.told?.targets || situation.lastID != disk.told?.lastID {
-                disk.file.follow(targets, ids: snapshot.view.targetSet.rows.map(\.id))
-            }
-            disk.file.advance(to: wall, isKnown: situation.isTimeKnown)
-            disk.told = situation
+            if list != disk.told { disk.file.follow(list.targets, ids: snapshot.view.targetSet.rows.map(\.id), isCurrent: list.isCurrent) }
+            disk.told = list
+            disk.file.writeEndedHours()
             return body(&disk.file)
         }
     }

@@ -14,6 +14,9 @@ final class ResponseTimeSource: Sendable {
     /// Each peer is asked one query at a time, so that the replies never queue in front of Raft's messages.
     private let turns: Mutex<[NodeID: Turns]> = Mutex([:])
 
+    /// For how long a query keeps its peer's turn, although its reader may have given up. A narrow link is still busy with the reply then.
+    private static let longestTurn: Duration = .seconds(10)
+
     private typealias Reason = MissingProberDocument.Reason
 
     init(driver: NodeDriver, recorder: ResponseRecorder, questions: PeerQuestions) {
@@ -60,7 +63,7 @@ final class ResponseTimeSource: Sendable {
     /// The reply to another member's query.
     func answer(_ request: [UInt8]) async -> [UInt8] {
         guard let query = ResponseQuery(packed: request) else { return [] }
-        return await recorder.reply(to: query)?.packed ?? []
+        return await recorder.reply(to: query, within: PeerQuestions.replyTimeout)?.packed ?? []
     }
 
     private func replies(to pages: [ResponseQuery], of prober: NodeID, isOld: Bool, within timeout: Duration) async
@@ -71,8 +74,10 @@ final class ResponseTimeSource: Sendable {
         var replies: [ResponseReply] = []
         for query in pages {
             let result: Result<ResponseReply, Reason>? =
-                isOwn ? await recorder.reply(to: query).map { .success($0) } : await reply(to: query, of: prober, within: timeout)
-            switch result ?? .failure(.busy) {
+                isOwn
+                ? await recorder.reply(to: query, within: timeout).map { .success($0) }
+                : await reply(to: query, of: prober, within: timeout)
+            switch result ?? .failure(isOwn ? .busy : .noResponse) {
             case .success(let reply) where reply.figures == nil: return .failure(.noHistory)
             case .success(let reply): replies.append(reply)
             case .failure(let reason): return .failure(reason)
@@ -82,16 +87,13 @@ final class ResponseTimeSource: Sendable {
     }
 
     private func reply(to query: ResponseQuery, of peer: NodeID, within timeout: Duration) async -> Result<ResponseReply, Reason>? {
-        let deadline: ContinuousClock.Instant = .now + timeout
         let queue: Turns = turns.withLock { turns in
             let queue: Turns = turns[peer] ?? Turns()
             turns[peer] = queue
             return queue
         }
-        return await queue.take { [questions] () -> Result<ResponseReply, Reason>? in
-            let left: Duration = deadline - .now
-            guard left > .zero else { return .failure(.noResponse) }
-            switch await questions.ask(peer, about: .responseTimes, query.packed, within: left) {
+        return await queue.take(within: timeout) { [questions] () -> Result<ResponseReply, Reason>? in
+            switch await questions.ask(peer, about: .responseTimes, query.packed, within: Self.longestTurn) {
             case .success(let packed): return ResponseReply(packed: packed, to: query).map { .success($0) } ?? .failure(.noHistory)
             case .failure(let failure): return .failure(failure == .busy ? .busy : .noResponse)
             }

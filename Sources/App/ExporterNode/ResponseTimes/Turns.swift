@@ -5,18 +5,37 @@ actor Turns {
 
     private static let maximumWaiting: Int = 32
 
-    /// The call runs to its end, also if the caller is cancelled.
-    ///
-    /// - Parameter mayBeRefused: whether the call is dropped if too many wait. The result is nil then.
-    func take<Value: Sendable>(mayBeRefused: Bool = true, _ call: @escaping @Sendable () async -> Value?) async -> Value? {
-        guard waiting < Self.maximumWaiting || !mayBeRefused else { return nil }
+    /// Waits for the call's turn, and for its end.
+    func take<Value: Sendable>(_ call: @escaping @Sendable () async -> Value?) async -> Value? { await enqueue(call).value }
+
+    /// Returns nil after `timeout`, and at once if too many calls wait. A call that has not begun by then is dropped. One that has begun
+    /// keeps its turn until it ends.
+    func take<Value: Sendable>(within timeout: Duration, _ call: @escaping @Sendable () async -> Value?) async -> Value? {
+        guard waiting < Self.maximumWaiting else { return nil }
+        let deadline: ContinuousClock.Instant = .now + timeout
+        let (results, result) = AsyncStream.makeStream(of: Value?.self)
+        enqueue { () -> Void? in
+            if ContinuousClock.now < deadline { result.yield(await call()) }
+            return nil
+        }
+        let timer: Task<Void, any Error> = Task {
+            try await Task.sleep(until: deadline)
+            result.finish()
+        }
+        defer { timer.cancel() }
+        for await value in results { return value }
+        return nil
+    }
+
+    @discardableResult
+    private func enqueue<Value: Sendable>(_ call: @escaping @Sendable () async -> Value?) -> Task<Value?, Never> {
         waiting += 1
-        defer { waiting -= 1 }
         let turn: Task<Value?, Never> = Task { [last] in
             await last?.value
+            defer { waiting -= 1 }
             return await call()
         }
         last = Task { _ = await turn.value }
-        return await turn.value
+        return turn
     }
 }
