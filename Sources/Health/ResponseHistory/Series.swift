@@ -23,7 +23,7 @@ struct Series: Equatable, Sendable {
         var name: UInt64
         /// The address and all settings of the probe. Targets with the same key are twins.
         var probe: UInt64 = 0
-        /// Like `probe`, without the checks.
+        /// Like `probe`, with only `Target.variant` in place of the checks.
         var unchecked: UInt64 = 0
         /// The name and the probe without their secrets, or 0 if the name has no secret.
         var outline: UInt64 = 0
@@ -33,7 +33,8 @@ struct Series: Equatable, Sendable {
         init(_ target: Target) {
             func key(_ parts: [String]) -> UInt64 { NameKey.of(parts.joined(separator: "\n")) }
             self.init(name: target.name)
-            let settings: [String] = [target.probe.label, target.module, target.hostname] + (target.proberNames ?? [])
+            let variant: [String] = target.variant.map { "#" + $0 }
+            let settings: [String] = [target.probe.label, target.module, target.hostname] + (target.proberNames ?? []) + variant
             unchecked = key([target.address] + settings)
             probe = target.hasChecks ? key([target.address] + settings + target.checkLabels.flatMap { [$0.name, $0.value] }) : unchecked
             guard let name = MaskedName.outline(of: target.name) else { return }

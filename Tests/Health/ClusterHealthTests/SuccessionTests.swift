@@ -126,6 +126,38 @@ import Testing
         #expect(world.totals() == (source.isEmpty ? UptimeTotals() : UptimeTotals(up: day)))
     }
 
+    @Test(arguments: [
+        (Target.Check.dnsType, "MX", "TXT", false), (.dnsServer, "ns1", "ns2", false), (.method, "POST", "PUT", false),
+        (.dnsType, "MX", "mx", true), (.dnsAnswer, "192.0.2.1", "192.0.2.2", true), (.headers, "Key: 1", "Key: 2", true),
+    ])
+    mutating func anotherVariantIsNoRename(check: Target.Check, old: String, new: String, inherits: Bool) throws {
+        func target(_ name: String, _ value: String) -> Target {
+            var target = Target(name: name, address: "shop.example", labels: [Target.Label(name: check.rawValue, value: value)])
+            if Target.Check.ofDNS.contains(check) { target.module = Target.builtInPrefix + Target.dnsLookup }
+            return target
+        }
+        let (before, after) = (target("old", old), target("new", new))
+        try apply([before])
+        maintain(world.view.targetSet.lastID)
+        var change = TargetSetChange()
+        change.removed = [world.view.targetSet.lastID]
+        change.added = [after]
+        #expect(world.view.targetSet.renames(in: change) == (inherits ? 1 : 0))
+        try apply([after])
+        #expect(reason == (inherits ? "work" : nil))
+    }
+
+    @Test(arguments: [("POST", true), ("PUT", false)])
+    mutating func aReplacedTokenIsARenameOnlyWithTheSameMethod(method: String, inherits: Bool) throws {
+        var (old, new) = (keyed(1), keyed(2))
+        old.labels = [Target.Label(name: Target.Check.method.rawValue, value: "POST")]
+        new.labels = [Target.Label(name: Target.Check.method.rawValue, value: method)]
+        try apply([old])
+        maintain(world.view.targetSet.lastID)
+        try apply([new])
+        #expect(reason == (inherits ? "work" : nil))
+    }
+
     @Test mutating func aMoveWithAnOverlapKeepsBoth() throws {
         try apply([original, named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == nil)

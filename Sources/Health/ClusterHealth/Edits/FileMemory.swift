@@ -202,10 +202,10 @@ extension TargetSet {
         let added: [Target] = pairs.compactMap(\.written)
         let leaving: [TargetID] = zip(rows, targets).filter { removed.position(of: $0.1.name, by: \.name) != nil }.map(\.0.id)
         let heirs: [TargetSetChange.Heir] = heirs(of: leaving, among: added)
-        let probes: ProbeIndex = ProbeIndex(removed.map(\.withoutChecks))
+        let probes: ProbeIndex = ProbeIndex(removed, ignoresChecks: true)
         var left: [Int] = probes.groupSizes
         return added.indices.filter { index in
-            guard let group = probes.group(of: added[index].withoutChecks), left[group] > 0 else {
+            guard let group = probes.group(of: added[index]), left[group] > 0 else {
                 return heirs.position(of: index, by: \.index) != nil
             }
             left[group] -= 1

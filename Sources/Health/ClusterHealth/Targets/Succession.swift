@@ -6,8 +6,8 @@ import RaftCore
 /// because a private address may lead to different machines from different probers.
 ///
 /// A new target starts with its twin's history and maintenance. The twin must still be in the target set when the new target is added, but
-/// may be removed by that same change. If one change replaces a target by one with a new name, their checks may differ. So may the
-/// secrets in their addresses (`TargetSetChange.heirs`).
+/// may be removed by that same change. If one change replaces a target by one with a new name, their checks may differ, except for
+/// `Target.variant`. So may the secrets in their addresses (`TargetSetChange.heirs`).
 struct Succession {
     /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []
@@ -50,12 +50,10 @@ extension TargetSet {
         let gone = change.removed.filter { continued.position(of: $0) == nil }.compactMap(position(of:)).map { targets[$0] }
         let formerNames = gone.map(\.name).sorted()
         let others: [Target] = change.added.indices.filter { change.heirs.position(of: $0, by: \.index) == nil }.map { change.added[$0] }
-        let new = ProbeIndex(others.filter { formerNames.position(of: $0.name) == nil }.map(\.withoutChecks))
+        let new = ProbeIndex(others.filter { formerNames.position(of: $0.name) == nil }, ignoresChecks: true)
         var left = new.groupSizes
         let twins: Int = gone.count { target in
-            guard names.position(of: target.name) == nil, let group = new.group(of: target.withoutChecks), left[group] > 0 else {
-                return false
-            }
+            guard names.position(of: target.name) == nil, let group = new.group(of: target), left[group] > 0 else { return false }
             left[group] -= 1
             return true
         }
@@ -89,7 +87,7 @@ extension TargetSet {
         for heir in change.heirs where twins.indices.contains(heir.index) { twins[heir.index] = position(of: heir.predecessor) }
         let usesChecks: Bool = requiredLevel >= FeatureLevel.checks || (targets + change.added).contains { known($0).hasChecks }
         guard usesChecks else { return twins }
-        // Now find the renamed targets whose checks have changed too. Group the remaining targets as if they had no checks. A group counts
+        // Now find the renamed targets whose checks have changed too. Group the remaining targets by their variants alone. A group counts
         // as a rename only if exactly one of its names is removed and exactly one is added.
         let taken: [Int] = twins.compactMap(\.self).sorted()
         let names: [String] = change.added.map(\.name).sorted()
@@ -97,10 +95,10 @@ extension TargetSet {
         let formerNames: [String] = removed.map { targets[$0].name }.sorted()
         let leaving: [Int] = removed.filter { taken.position(of: $0) == nil && names.position(of: targets[$0].name) == nil }
         let new: [Int] = twins.indices.filter { twins[$0] == nil && formerNames.position(of: change.added[$0].name) == nil }
-        let probes: ProbeIndex = ProbeIndex(leaving.map { targets[$0].withoutChecks })
+        let probes: ProbeIndex = ProbeIndex(leaving.map { known(targets[$0]) }, ignoresChecks: true)
         var pairs: [(old: [Int], new: [Int])] = probes.groupSizes.map { _ in ([], []) }
-        for position in leaving { if let group = probes.group(of: targets[position].withoutChecks) { pairs[group].old.append(position) } }
-        for index in new { if let group = probes.group(of: change.added[index].withoutChecks) { pairs[group].new.append(index) } }
+        for position in leaving { if let group = probes.group(of: known(targets[position])) { pairs[group].old.append(position) } }
+        for index in new { if let group = probes.group(of: addedTargets[index]) { pairs[group].new.append(index) } }
         for pair in pairs where pair.old.count == 1 && pair.new.count == 1 { twins[pair.new[0]] = pair.old[0] }
         return twins
     }
@@ -169,14 +167,17 @@ struct ProbeIndex {
     /// One target from each group, sorted.
     private var keys: [Key] = []
     private(set) var groupSizes: [Int] = []
+    private let ignoresChecks: Bool
 
     private struct Key: Comparable {
         let target: Target
+        let ignoresChecks: Bool
 
         /// The target's probers and checks. They are computed on demand, because they are compared only if two targets are otherwise probed
         /// in the same way, which is rare.
         private var settings: [String] {
-            [target.proberNames?.joined(separator: ",") ?? ""] + target.checkLabels.flatMap { [$0.name, $0.value] }
+            let checks: [String] = ignoresChecks ? target.variant : target.checkLabels.flatMap { [$0.name, $0.value] }
+            return [target.proberNames?.joined(separator: ",") ?? ""] + checks
         }
 
         static func == (lhs: Key, rhs: Key) -> Bool { lhs.target.hasSameProbe(as: rhs.target) && lhs.settings == rhs.settings }
@@ -188,8 +189,10 @@ struct ProbeIndex {
         }
     }
 
-    init(_ targets: [Target]) {
-        for key in targets.map(Key.init).sorted() {
+    /// - Parameter ignoresChecks: whether the targets of a group may differ in their checks, as long as they have one `Target.variant`.
+    init(_ targets: [Target], ignoresChecks: Bool = false) {
+        self.ignoresChecks = ignoresChecks
+        for key in targets.map({ Key(target: $0, ignoresChecks: ignoresChecks) }).sorted() {
             if keys.last != key {
                 keys.append(key)
                 groupSizes.append(0)
@@ -198,5 +201,5 @@ struct ProbeIndex {
         }
     }
 
-    func group(of target: Target) -> Int? { keys.position(of: Key(target: target)) }
+    func group(of target: Target) -> Int? { keys.position(of: Key(target: target, ignoresChecks: ignoresChecks)) }
 }

@@ -38,7 +38,8 @@ private struct Candidate {
     init?(_ target: Target, _ move: Move) {
         guard let name = MaskedName.outline(of: target.name) else { return nil }
         let probers: [String] = target.proberNames ?? []
-        outline = [name, Redaction.address(target.address), target.probe.label, target.module, target.hostname] + probers
+        let probe: [String] = [target.probe.label, target.module, target.hostname, target.variant.joined(separator: "#")]
+        outline = [name, Redaction.address(target.address)] + probe + probers
         address = target.address
         self.move = move
     }
