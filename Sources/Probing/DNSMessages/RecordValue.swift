@@ -1,3 +1,4 @@
+import Addresses
 import Glibc
 
 /// A record's data, in a form that is equal for all spellings of the same data. Names ignore case and the final dot, and the strings of a
@@ -18,10 +19,13 @@ public struct RecordValue: Hashable, Sendable {
         guard var words = Self.words(in: text) else { return nil }
         for field in fields {
             guard let part = Self.take(field, from: &words) else { return nil }
-            parts.append(part)
+            parts.append(Array(part.utf8)[...].escaping(""))
         }
         guard words.isEmpty else { return nil }
     }
+
+    /// The data in the form that is compared. It has only printable ASCII characters.
+    public var text: String { parts.joined(separator: " ") }
 
     /// Splits at spaces outside quotes, and drops the quotes. Returns nil if a quote stays open.
     private static func words(in text: String) -> ArraySlice<String>? {
@@ -40,7 +44,7 @@ public struct RecordValue: Hashable, Sendable {
             }
             isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
         }
-        return isQuoted ? nil : ArraySlice(words.map { $0[...].escaping("") })
+        return isQuoted ? nil : ArraySlice(words.map { String(decoding: $0, as: UTF8.self) })
     }
 
     private static func take(_ field: Field, from words: inout ArraySlice<String>) -> String? {
@@ -50,13 +54,25 @@ public struct RecordValue: Hashable, Sendable {
         case .u32: words.popFirst().flatMap { UInt32($0) }?.description
         case .ipv4: words.popFirst().flatMap { address($0, family: AF_INET) }
         case .ipv6: words.popFirst().flatMap { address($0, family: AF_INET6) }
-        case .name: words.popFirst().map { $0.lowercased() + ($0.hasSuffix(".") ? "" : ".") }
+        case .name: words.popFirst().flatMap(name)
         case .string: words.popFirst()
         case .type, .time, .word, .salt, .hash: words.popFirst()?.lowercased()
         case .strings, .base64: exchange(&words, with: []).joined()
         case .hex, .upperHex, .dashedHex: exchange(&words, with: []).joined().lowercased()
         case .quotedRest, .location, .types, .parameters: exchange(&words, with: []).joined(separator: " ")
         }
+    }
+
+    /// Returns nil for a word that is no single name, such as a list with commas or a URL.
+    private static func name(_ word: String) -> String? {
+        let ascii: String = InternationalHost.encoded(inAddress: word).lowercased()
+        let name: String = ascii.hasSuffix(".") ? ascii : ascii + "."
+        guard !ascii.isEmpty, name.utf8.allSatisfy({ $0 < 0x7F && !",:".utf8.contains($0) }) else { return nil }
+        // Only a name with escapes can have special characters, or a dot inside a label.
+        guard name != ".", !name.utf8.contains(UInt8(ascii: "\\")) else { return name }
+        let labels: [Substring] = name.dropLast().split(separator: ".", omittingEmptySubsequences: false)
+        let hasSpecial: Bool = name.utf8.contains { " ;@()".utf8.contains($0) }
+        return !hasSpecial && labels.allSatisfy { (1...63).contains($0.utf8.count) } ? name : nil
     }
 
     private static func address(_ text: String, family: Int32) -> String? {

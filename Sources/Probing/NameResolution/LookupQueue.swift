@@ -1,3 +1,4 @@
+import DNSMessages
 import Dispatch
 import EventLoops
 import Synchronization
@@ -105,7 +106,21 @@ final class LookupQueue {
                 let now: Int64 = loop.now
                 for host in resolver.cache.withLock({ $0.apply(completed, at: now) }) { add(host, askedAt: now) }
             }
+            checkFailingRecords()
             checkResolverRegularly()
+        }
+    }
+
+    private func checkFailingRecords() {
+        let began: Int64 = loop.now
+        let (check, types) = resolver.records.withLock { ($0.check(at: began), $0.witnessTypes) }
+        check.run(on: servers.asking(for: types)) { [self] completed in
+            let now: Int64 = loop.now
+            for question in resolver.records.withLock({ $0.apply(completed, at: now) }) {
+                servers.asking(for: [question.name: question.type]).query(question.name, .v4, known: .nothing) { [resolver] reply in
+                    _ = resolver.note(reply, to: question)
+                }
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+import DNSMessages
 import EventLoops
 
 /// Queries one name server, and waits for a slow response with every version of c-ares.
@@ -19,6 +20,7 @@ final class NameServer {
     private final class Query {
         let name: String
         let family: AddressChoice.Family
+        var type: RecordType?
         var completion: ((Reply) -> Void)?
         var attemptsInFlight = 0
 
@@ -40,8 +42,10 @@ final class NameServer {
     }
 
     /// Asks this server for a name's addresses in one family. `completion` runs once, in a later iteration of the event loop.
-    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+    /// - Parameter type: the type to ask for instead.
+    func query(_ name: String, _ family: AddressChoice.Family, type: RecordType? = nil, completion: @escaping (Reply) -> Void) {
         let query = Query(name: name, family: family, completion: completion)
+        query.type = type
         waitingSince = waitingSince ?? loop.now
         send(query, on: channel)
         batch.append(query)
@@ -66,7 +70,7 @@ final class NameServer {
 
     private func send(_ query: Query, on used: ServerChannel) {
         query.attemptsInFlight += 1
-        used.query(query.name, query.family) { [self] reply in
+        used.query(query.name, query.family, type: query.type) { [self] reply in
             query.attemptsInFlight -= 1
             if used !== channel, used.isIdle {
                 used.close()

@@ -1,3 +1,4 @@
+import DNSMessages
 import EventLoops
 
 /// Asks the name servers in order. The next one is asked when one fails or is slow, and a late response still counts.
@@ -8,6 +9,7 @@ import EventLoops
 struct NameServers: NameQueries {
     private let loop: IOLoop
     private let servers: [NameServer]
+    private var recordTypes: [String: RecordType] = [:]
 
     static let noResponse = "the DNS resolver does not respond"
     private static let timeout = 7 * MonotonicClock.second
@@ -52,6 +54,13 @@ struct NameServers: NameQueries {
         servers = configuration.servers.map { NameServer($0, usesTCP: configuration.usesTCP, on: loop) }
     }
 
+    /// The same servers, which for these names are asked for these types instead of addresses.
+    func asking(for types: [String: RecordType]) -> NameServers {
+        var copy: NameServers = self
+        copy.recordTypes = types
+        return copy
+    }
+
     func query(_ name: String, _ family: AddressChoice.Family, known: Known, completion: @escaping (Reply) -> Void) {
         let query = Query(name: name, family: family, known: known, completion: completion)
         query.timers.append(
@@ -71,7 +80,7 @@ struct NameServers: NameQueries {
             let delay = isDead ? NameServers.shortHeadStart : NameServers.headStart
             query.timers.append(loop.schedule(at: loop.now + delay) { ask(index + 1, query) })
         }
-        servers[index].query(query.name, query.family) { reply in
+        servers[index].query(query.name, query.family, type: recordTypes[query.name]) { reply in
             query.attempts[index].reply = reply
             if query.attempts.count(where: { $0.reply?.error != nil }) == servers.count {
                 // A later server that refuses every query must not hide an earlier one's SERVFAIL, which can show a broken zone.

@@ -12,6 +12,7 @@ import Synchronization
 public final class Resolver: Sendable {
     let settings: ResolverSettings
     let cache = Mutex(NameCache())
+    let records: Mutex<FailingRecords> = Mutex(FailingRecords())
     private let thread = Mutex(Thread.notStarted)
 
     private enum Thread {
@@ -54,6 +55,18 @@ public final class Resolver: Sendable {
     public func nameServers(later: @escaping @Sendable ([String]) -> Void) {
         let isRunning: Bool = runningThread()?.execute { later($0.nameServers) } ?? false
         if !isRunning { later([]) }
+    }
+
+    /// Reports that a probe's own query has got records, or the response that there are none.
+    public func noteResponse(to question: RecordQuestion) { _ = note(.noData, to: question) }
+
+    /// Reports that a probe's own query has got SERVFAIL or no response.
+    /// - Returns: whether the name's zone is to blame, and not the resolver.
+    public func noteFailure(of question: RecordQuestion) -> Bool { note(.serverFailure, to: question) }
+
+    func note(_ reply: Reply, to question: RecordQuestion) -> Bool {
+        let outage: ResolverOutage = cache.withLock { $0.failures.outage }
+        return records.withLock { $0.note(reply, to: question, outage: outage, at: MonotonicClock.now) }
     }
 
     /// Reports a failed probe of the host. The host may have moved, so the next probe gets a new lookup whatever the TTL.

@@ -43,23 +43,23 @@ import Glibc
 
     var isIdle: Bool { inFlight.values.allSatisfy { $0 == 0 } }
 
-    /// Sends an A or AAAA query.
+    /// Sends an A or AAAA query, unless `type` is set. Records that are no addresses give the reply `noData`.
     ///
     /// - Parameter completion: gets the reply. It runs once, in a later iteration of the event loop, so that nothing re-enters c-ares.
-    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+    func query(_ name: String, _ family: AddressChoice.Family, type: RecordType? = nil, completion: @escaping (Reply) -> Void) {
         guard let channel = unsafe channel, inFlight[family, default: 0] < ServerChannel.maximumInFlight else {
             return loop.later { completion(.silence) }
         }
         inFlight[family, default: 0] += 1
-        let type: RecordType = family == .v4 ? .a : .aaaa
+        let asked: RecordType = type ?? (family == .v4 ? .a : .aaaa)
         let sentAt: Int64 = loop.now
         let callback = Callback { [self] kind, message in
             inFlight[family, default: 0] -= 1
             let silence: Reply = silentFallback.map { $0.closedAt >= sentAt } == true ? .silenceOverTCP : .silence
-            loop.later { completion(ServerChannel.reply(kind, message, type) ?? silence) }
+            loop.later { completion(ServerChannel.reply(kind, message, asked) ?? silence) }
         }
         unsafe quorum_channel_query(
-            channel, name, type.number,
+            channel, name, asked.number,
             { context, status, _, message, size in
                 guard let context = unsafe context else { return }
                 let bytes = unsafe Array(UnsafeBufferPointer(start: message, count: message == nil ? 0 : Int(size)))
@@ -120,6 +120,7 @@ import Glibc
         guard let message = DNSMessage(bytes) else { return .failed("the DNS resolver sent a malformed response") }
         guard message.responseCode == .noError else { return .failed("the DNS resolver responded with \(message.responseCode)") }
         guard !message.answers.isEmpty || !message.isLame else { return .failed("the DNS resolver does not recurse") }
+        guard type == .a || type == .aaaa else { return .noData }
         let records = message.answers.filter { $0.type == type && $0.recordClass == .internet }
         guard records.allSatisfy({ $0.data.count == (type == .a ? 4 : 16) }) else {
             return .failed("the DNS resolver sent a malformed response")

@@ -25,8 +25,9 @@ struct DNSLookupProbe: CheckedKind {
     func start(_ run: ProbeRun) {
         run.metrics = DNSProbe.Metrics()
         guard let (query, server) = run.parsedAddress(question) else { return }
+        let own: RecordQuestion? = server == nil ? RecordQuestion(name: run.address, type: lookup.type) : nil
         func ask(_ servers: [DNSConversation.Server]) {
-            DNSConversation(query, servers: servers, asksOwnResolver: server == nil, in: run) { judge($0, run) }.start()
+            DNSConversation(query, servers: servers, own: own, in: run) { judge($0, run) }.start()
         }
         guard let named = server else { return run.findNameServers(then: ask) }
         run.resolve(named, .any) { ask([(address: $0[0], port: named.port ?? 53)]) }
@@ -66,8 +67,8 @@ struct DNSLookupProbe: CheckedKind {
             let cause: String = response.isLame ? "; the server has no authority for the name, and does not recurse" : ""
             return (TargetProblem(reason: "no record"), "\(name) has no \(type) record" + cause)
         }
-        let values: Set<RecordValue> = Set(texts.compactMap { RecordValue($0, of: type) })
-        guard let missing = lookup.answers.first(where: { !values.contains($0.value) }) else { return nil }
-        return (TargetProblem(reason: "record mismatch"), "\(type) records: \(texts.joined(separator: ", ")); missing: \(missing.text)")
+        return RecordMismatch(expected: lookup.answers, found: texts, of: type).map {
+            (TargetProblem(reason: "record mismatch"), $0.detail)
+        }
     }
 }

@@ -31,6 +31,9 @@ extension ProbeRun {
         var names: [String] = []
     }
 
+    /// The node's own resolver.
+    public var resolver: Resolver { worker.environment.resolver }
+
     /// Finds the addresses of a host: at least one, and only one unless the choice is `.any`.
     public func resolve(_ host: HostPort, _ choice: AddressChoice, then: @escaping ([NetworkAddress]) -> Void) {
         guard !isFinished else { return }

@@ -30,7 +30,7 @@ import pytest
 from alertmanagers import Alertmanager, Webhook
 from network import Network
 from programs import ROOT, Cluster, eventually, serve, start
-from scripted_dns import AAAA, NXDOMAIN, REFUSED, SERVFAIL, A, Query, record, start_name_server
+from scripted_dns import AAAA, NS, NXDOMAIN, REFUSED, SERVFAIL, TXT, A, Query, record, start_name_server
 
 SITE, ROUTER, PROVIDER, ZONE, NOBODY, DOCKER = "127.0.0.2", "127.0.0.1", "127.0.0.3", "127.0.0.4", "127.0.0.9", "127.0.0.11"
 TTL_SECONDS = 5
@@ -40,6 +40,8 @@ REGISTRIES: list[str] = [f"127.0.1.{number}" for number in range(1, 14)]
 
 
 def healthy(query: Query) -> list[bytes]:
+    if query.kind == TXT:
+        return [query.response(record(TXT, b"\2ok", TTL_SECONDS))]
     return [query.response(record(A, socket.inet_aton(SITE), TTL_SECONDS)) if query.kind == A else query.response()]
 
 
@@ -56,10 +58,21 @@ def authoritative(responses: list[bytes]) -> list[bytes]:
     return [response[:2] + bytes([response[2] | 0x04]) + response[3:] for response in responses]
 
 
+def registry(query: Query) -> list[bytes]:
+    if query.kind == NS and not query.name:
+        return authoritative([query.response(record(NS, b"\4root\7example\0", 518_400))])
+    return authoritative([query.response(code=NXDOMAIN)])
+
+
 def cut_the_uplink(scene: "Scene") -> None:
     rule = f"add rule ip uplink input ip daddr {{ {', '.join([ZONE, *REGISTRIES])} }} drop"
     subprocess.run(["nft", f"add table ip uplink; add chain ip uplink input {{ type filter hook input priority 0; }}; {rule}"], check=True)
     scene.faults.callback(subprocess.run, ["nft", "delete table ip uplink"], check=True)
+
+
+def cut_the_uplink_with_the_root_cached(scene: "Scene") -> None:
+    assert scene.code_for("", NS) == 0
+    cut_the_uplink(scene)
 
 
 def limit_the_rate(scene: "Scene") -> None:
@@ -81,6 +94,8 @@ class Case:
     unbound: tuple[str, ...] | None = None
     # The most queries of a node in the first minute, and in each later one. The head of this file has these for fifty names.
     limits: tuple[int, int] = (1000, 850)
+    # If this is set, the hosts are targets of `dns_lookup` with these labels.
+    lookup: dict[str, str] | None = None
 
 
 class Scene:
@@ -107,6 +122,8 @@ class Scene:
         addresses["nas"] = "nas.lan"
         self.names = list(addresses)
         groups = [{"targets": [f"{address}:80"], "labels": {"member": name}} for name, address in addresses.items()]
+        for host, group in zip(self.hosts if case.lookup else [], groups, strict=False):
+            group.update(targets=[addresses[host]], labels={"member": host, "module": "dns_lookup"} | case.lookup)
         (directory / "targets.json").write_text(json.dumps(groups))
         self.cluster = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", "--alert.warnings",
                                "--alert.alertmanager=http://pager.shop.example:9093", names=case.nodes, launcher=lambda _: network.launcher)
@@ -128,7 +145,7 @@ class Scene:
 
     def start_unbound(self, settings: tuple[str, ...]) -> None:
         for address in REGISTRIES:
-            start_name_server(self.stack, lambda query: authoritative([query.response(code=NXDOMAIN)]), address, may_block=False)
+            start_name_server(self.stack, registry, address, may_block=False)
         lines = ["server:", f"interface: {ROUTER}", 'username: ""', 'chroot: ""', 'directory: ""', 'pidfile: ""', "use-syslog: no",
                  "log-queries: yes", "do-ip6: no", "do-not-query-localhost: no", "module-config: iterator", "local-zone: lan static",
                  f'local-data: "nas.lan A {SITE}"', *settings]
@@ -153,12 +170,12 @@ class Scene:
         lines = (self.directory / "router.log").read_text().splitlines()
         return sum(("query[" in line or line.endswith(" IN")) and about in line for line in lines)
 
-    def code_for(self, name: str) -> int:
-        """The router's response code for the name's A record."""
-        labels = b"".join(bytes([len(label)]) + label.encode() for label in [*name.split("."), ""])
+    def code_for(self, name: str, kind: int = A) -> int:
+        """The router's response code for the name's records."""
+        labels = b"".join(bytes([len(label)]) + label.encode() for label in [*filter(None, name.split(".")), ""])
         with socket.socket(type=socket.SOCK_DGRAM) as client:
             client.settimeout(60)
-            client.sendto(struct.pack("!6H", 1, 0x100, 1, 0, 0, 0) + labels + struct.pack("!2H", A, 1), (ROUTER, 53))
+            client.sendto(struct.pack("!6H", 1, 0x100, 1, 0, 0, 0) + labels + struct.pack("!2H", kind, 1), (ROUTER, 53))
             return client.recv(512)[3] & 15
 
     def report(self, figures: str) -> None:
@@ -242,6 +259,30 @@ def stays_up_while_unbound_avoids_the_zone(scene: Scene) -> None:
     scene.stay_up(45)
 
 
+def lookups_go_down(reason: str) -> Callable[[Scene], None]:
+    def play(scene: Scene) -> None:
+        def are_down() -> None:
+            targets = scene.cluster.targets()
+            assert {(targets[host]["state"], targets[host].get("reason")) for host in scene.hosts} == {("down", reason)}
+        eventually(are_down, 420, pause=3)
+        # The lookups and the Alertmanager's name may each cause one check a minute, of `com` and `example`. Lost queries are repeated.
+        assert scene.queries(" quorum-") <= 8 * (1 + (time.monotonic() - scene.began) // 60)
+        scene.report(f"down after {time.monotonic() - scene.began:.0f} s")
+        scene.repair()
+        eventually(lambda: scene.cluster.wait_for(dict.fromkeys(scene.names, "up")), 420)
+    return play
+
+
+def lookups_never_go_down(scene: Scene) -> None:
+    while (seconds := time.monotonic() - scene.began) < 330:
+        if seconds > 150:
+            scene.repair()
+        assert "down" not in {target["state"] for target in scene.cluster.targets().values()}
+        time.sleep(3)
+    assert not scene.webhook.about("QuorumServerDown")
+
+
+TEXTS = {"quorum_dns_type": "TXT"}
 SEARCH = {"suffix": "", "resolver": f"nameserver {ROUTER}\nsearch lan shop.example\n"}
 KUBERNETES = f"nameserver {ROUTER}\nsearch shop.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
 CASES = {
@@ -266,6 +307,12 @@ CASES = {
     # With these settings, Unbound gives up on the zone's server sooner, and avoids it for 8 minutes instead of 15.
     "Unbound loses its uplink for a while": Case(
         stays_up_while_unbound_avoids_the_zone, cut_the_uplink, count=5, unbound=("infra-cache-max-rtt: 12000", "infra-host-ttl: 480")),
+    "only the type of fifty lookups fails": Case(
+        lookups_go_down("rcode SERVFAIL"), failing(SERVFAIL, kinds=(TXT,)), count=50, unbound=(), lookup=TEXTS),
+    "the zone is silent to lookups": Case(
+        lookups_go_down("silent"), failing(None, kinds=(TXT,)), lookup=TEXTS),
+    "Unbound loses its uplink under fifty lookups": Case(
+        lookups_never_go_down, cut_the_uplink_with_the_root_cached, count=50, unbound=("infra-cache-max-rtt: 12000",), lookup=TEXTS),
 }
 
 

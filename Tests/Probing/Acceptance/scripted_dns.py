@@ -7,7 +7,7 @@ from contextlib import ExitStack, suppress
 
 from programs import serve
 
-A, CNAME, AAAA = 1, 5, 28
+A, NS, CNAME, TXT, AAAA = 1, 2, 5, 16, 28
 SERVFAIL, NXDOMAIN, REFUSED = 2, 3, 5
 QUESTION_NAME = b"\xc0\x0c"
 

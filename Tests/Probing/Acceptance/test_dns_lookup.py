@@ -1,17 +1,19 @@
 """The built-in module `dns_lookup` and its labels, against dnsmasq."""
 
 import json
-import socketserver
 import subprocess
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
 from labelled_servers import ADDRESSES, MX, NameServer, write_groups
-from programs import eventually, free_addresses, serve
+from programs import eventually, free_addresses
+from scripted_dns import NS, SERVFAIL, record, start_name_server
 
 KEY = "v=DKIM1; p=" + "Ab" * 400
+SPF = "v=spf1 " + "include:spf.mail.example " * 8
 RECORDS = [*ADDRESSES, MX, "--cname=www.shop.example,shop.example", "--txt-record=shop.example,v=spf1 -all", "--txt-record=notes.example,a",
-           "--cname=alias.example,notes.example",
+           "--cname=alias.example,notes.example", "--mx-host=books.example,mail.xn--bcher-kva.example,10", "--mx-host=none.example,.,0",
+           *(f"--txt-record=busy.example,site-{number}={'ab ' * 20}" for number in range(8)), f"--txt-record=busy.example,{SPF}~all",
            f"--txt-record=key._domainkey.shop.example,{KEY[:250]},{KEY[250:500]},{KEY[500:750]},{KEY[750:]}",
            "--srv-host=_sip._tcp.shop.example,sip.shop.example,5060,1,2", "--caa-record=shop.example,0,issue,ca.example"]
 
@@ -38,8 +40,18 @@ def probe(binary, network, name, timeout="60s", **labels):
     ("key._domainkey.shop.example", {"type": "TXT", "answer": KEY}, 0, "up"),
     ("_sip._tcp.shop.example", {"type": "SRV", "answer": "1 2 5060 sip.shop.example"}, 0, "up"),
     ("shop.example", {"type": "CAA", "answer": "0 issue ca.example"}, 0, "up"),
-    ("shop.example", {"answer": "192.0.2.1\n192.0.2.11"}, 1, "A records: 192.0.2.1, 192.0.2.2; missing: 192.0.2.11"),
-    ("shop.example", {"type": "MX", "answer": "10 shop.example"}, 1, "MX records: 10 mail.shop.example.; missing: 10 shop.example"),
+    ("shop.example", {"answer": "192.0.2.1\n192.0.2.11"}, 1, "missing: 192.0.2.11; A records: 192.0.2.1, 192.0.2.2"),
+    ("shop.example", {"type": "MX", "answer": "10 shop.example"}, 1, "missing: 10 shop.example; MX records: 10 mail.shop.example."),
+    ("shop.example", {"answer": "10.0.0.2\n10.0.0.3"}, 1, "missing: 10.0.0.2 and 1 more; A records: 192.0.2.2, 192.0.2.1"),
+    ("busy.example", {"type": "TXT", "answer": SPF + "-all"}, 1,
+     "missing: v=spf1 include:spf.m…de:spf.mail.example -all; TXT records: v=spf1 include:spf.m…de:spf.mail.example ~all, "),
+    ("busy.example", {"type": "TXT", "answer": SPF + "~all"}, 0, "up"),
+    ("books.example", {"type": "MX", "answer": "10 mail.BÜCHER.example\n10 mail.xn--bcher-kva.example."}, 0, "up"),
+    ("books.example", {"type": "MX", "answer": "10 mail.bächer.example"}, 1, "down: record mismatch"),
+    ("none.example", {"type": "MX", "answer": "0 ."}, 0, "up"),
+    ("shop.example", {"type": "TXT", "answer": "a,b"}, 1, "down: record mismatch"),
+    *(("shop.example", {"type": "NS", "answer": f"a.example\n{name}"}, 2, "its line 2 is no NS record")
+      for name in ["a.example,b.example", "b.example,", "b.example;", "https://b.example", "b..example", "☃.example"]),
     ("shop.example", {"type": "TXT", "answer": "v=spf1"}, 1, "down: record mismatch"),
     ("shop.example", {"type": "TXT", "answer": "V=SPF1 -ALL"}, 1, "down: record mismatch"),
     ("notes.example", {}, 1, "notes.example has no A record"),
@@ -66,23 +78,23 @@ def test_a_dead_server_is_down_unless_it_is_the_nodes_own(binary, network, clean
     assert "down" not in probe(binary, network, "other.test")[1]
 
 
-@pytest.mark.parametrize(("for_name", "for_root", "words"), [
-    (2, 0, "down: rcode SERVFAIL"), (None, 0, "down: silent"), (2, 2, "the DNS resolver fails for other names too"),
-    (None, None, "the DNS resolver did not respond in time"),
-], ids=["broken zone", "silent zone", "no upstream", "silent resolver"])
-def test_a_broken_zone_is_told_from_a_broken_resolver(binary, network, cleanup, for_name, for_root, words):
-    class Resolver(socketserver.BaseRequestHandler):
-        def handle(self):
-            query, connection = self.request
-            code = for_root if query[12] == 0 else for_name
-            if code is not None:
-                connection.sendto(query[:2] + bytes([0x81, 0x80 | code]) + query[4:], self.client_address)
-    serve(cleanup, socketserver.UDPServer(("127.0.0.3", 53), Resolver))
+@pytest.mark.parametrize(("code", "words", "verdict"), [
+    (SERVFAIL, "the DNS resolver responded with SERVFAIL", "down: rcode SERVFAIL"),
+    (None, "the DNS resolver did not respond in time", "down: silent"),
+])
+def test_a_resolver_with_only_its_cache_is_down_only_if_it_is_named(binary, network, cleanup, code, words, verdict):
+    """check_broken_zones.py has the broken zones, which take minutes."""
+    def respond(query):
+        if query.name in ("", "com", "example"):
+            return [query.response(record(NS, b"\2ns\7example\0"))]
+        return [] if code is None else [query.response(code=code)]
+    start_name_server(cleanup, respond, "127.0.0.3")
     (network.directory / "resolv.conf").write_text("nameserver 127.0.0.3\n")
 
     def check():
         output = probe(binary, network, "shop.example", timeout="2s")[1]
-        assert words in output and ("down" in output) == ("down" in words), output
+        assert words in output and "down" not in output, output
+        assert verdict in probe(binary, network, "shop.example", timeout="2s", server="127.0.0.3")[1]
     eventually(check, seconds=30)
 
 
