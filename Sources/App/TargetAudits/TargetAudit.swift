@@ -37,6 +37,7 @@ package struct TargetAudit {
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
         var advice: [(name: String, text: String)] = withChecks.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        advice += withChecks.flatMap { target in checked.advice(about: target).map { (target.name, $0) } }
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         advice += parentsThatNeverPage + parentsThatPageLate
@@ -138,14 +139,8 @@ package struct TargetAudit {
     /// A message for each of the target's labels that cannot work with its module, if that module comes from the module file.
     private func misfits(of target: Target) -> [String] {
         guard target.builtInModule == nil else { return [] }
-        return target.labels.filter(\.isSetting).compactMap { label in
-            if label.name == WarningSetting.fallback.rawValue {
-                return "the label \(label.name) has no effect, because only built-in modules try another address"
-            }
-            guard [.body, .forbiddenBody, .json].contains(label.check), case .success(let module) = modules.module(for: target),
-                (module.kind as? HTTPProbe)?.receivesBody == false
-            else { return nil }
-            return "the label \(label.name) sees an empty body, because the module \(target.module.quoted) uses the method HEAD"
+        return target.labels.filter { $0.name == WarningSetting.fallback.rawValue }.map {
+            "the label \($0.name) has no effect, because only built-in modules try another address"
         }
     }
 

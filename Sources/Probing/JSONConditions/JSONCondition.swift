@@ -54,7 +54,9 @@ public struct JSONCondition: Sendable {
     public func cost(bodyBytes: Int) -> Int { min(passes.map { $0 * bodyBytes } ?? .max, Self.maximumSteps(bodyBytes)) }
 
     /// Evaluates the condition on a body. This needs little extra memory, and time in proportion to the body's size.
-    public func check(_ bytes: [UInt8], expecting wanted: Bool) -> Outcome {
+    ///
+    /// - Parameter masking: is applied to each text and number that the outcome quotes from the body.
+    public func check(_ bytes: [UInt8], expecting wanted: Bool, masking: (String) -> String = { $0 }) -> Outcome {
         if let offset = JSONValidator.errorOffset(in: bytes) { return .invalid(Self.flaw(in: bytes, at: offset)) }
         var evaluation: Evaluation = Evaluation(JSONBody(bytes, steps: Self.maximumSteps(bytes.count)), source: source)
         do {
@@ -66,7 +68,7 @@ public struct JSONCondition: Sendable {
         var paths: [ArraySlice<UInt8>] = []
         for readValue in evaluation.readValues where shown.count < ReadValue.maximumShown && !paths.contains(readValue.path) {
             paths.append(readValue.path)
-            shown.append(readValue.words(in: &evaluation.body))
+            shown.append(readValue.words(in: &evaluation.body, masking: masking))
         }
         return .mismatch(found: shown.joined(separator: ", "))
     }

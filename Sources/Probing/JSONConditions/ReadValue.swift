@@ -24,9 +24,11 @@ struct ReadValue {
     }
 
     /// Describes the value for the user, such as `body.status is "DOWN"`.
-    func words(in body: inout JSONBody) -> String { "\(Self.shortened(path.text, to: Self.maximumPath)) is \(shownValue(&body))" }
+    func words(in body: inout JSONBody, masking: (String) -> String) -> String {
+        "\(Self.shortened(path.text, to: Self.maximumPath)) is \(shownValue(&body, masking))"
+    }
 
-    private func shownValue(_ body: inout JSONBody) -> String {
+    private func shownValue(_ body: inout JSONBody, _ masking: (String) -> String) -> String {
         let names: [String] = path.split { !$0.isInName && $0 != .minus }.filter { !$0.allSatisfy(\.isDigit) }.map(\.text)
         let last: String = names.last ?? ""
         let isSecret: Bool = Redaction.isSecret(name: last) || (last.hasSuffix("s") && Redaction.isSecret(name: String(last.dropLast())))
@@ -34,10 +36,10 @@ struct ReadValue {
         case nil: return "missing"
         case .null: return "null"
         case .bool(let truth): return "\(truth)"
-        case .number(let number): return isSecret ? "xxxxx" : Int64(exactly: number).map { "\($0)" } ?? "\(number)"
+        case .number(let number): return isSecret ? "xxxxx" : masking(Int64(exactly: number).map { "\($0)" } ?? "\(number)")
         case .text(let text):
             let isHidden: Bool = isSecret ? !text.isEmpty : text.count > Self.longestState && Redaction.suggestsSecret(name: path.text)
-            let masked: String = isHidden ? "xxxxx" : Redaction.text(text.prefix(Self.maskedBytes).text)
+            let masked: String = isHidden ? "xxxxx" : masking(Redaction.text(text.prefix(Self.maskedBytes).text))
             return Self.shortened(masked, to: Self.maximumText).debugDescription.replacing(#"\'"#, with: "'")
         case .list(let elements):
             guard case .success(let count) = Result(catching: { try body.count(of: elements) }) else { return "a list" }

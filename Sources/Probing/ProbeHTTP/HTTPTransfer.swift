@@ -159,7 +159,7 @@ public final class HTTPTransfer {
         guard chain.follow(head, to: location, now: time(nil)) else { return refuse("no valid http or https URL") }
         let mayLeadAstray: Bool = client.redirectsLikeVisitor && !chain.isAtFirstAddress && url.isLoopback
         if mayLeadAstray, !firstAddresses.contains(where: { Address.isLoopback($0.description) }) {
-            return refuse("\(url.shortAuthority), which is each visitor's own machine")
+            return refuse("\(run.masking(url.shortAuthority)), which is each visitor's own machine")
         }
         send()
     }

@@ -118,6 +118,7 @@ final class BuiltInHTTPProbe: CheckedKind {
 
     func start(_ run: ProbeRun) {
         guard var request = run.prepared({ self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
+        run.labelSecrets = labelled.secrets
         if run.allowsCompression, run.compression.isAllowed, request.headers["Accept-Encoding"] == nil {
             request.headers.fields.append(("Accept-Encoding", "gzip"))
         }

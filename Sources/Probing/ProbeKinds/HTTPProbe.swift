@@ -16,6 +16,7 @@ public struct HTTPProbe: ConfigurableKind {
     private var headers: HeaderFields
     private var body: [UInt8]
     private var rules: ResponseRules = ResponseRules()
+    private var labelSecrets: [Secret] = []
 
     public init(_ options: OptionSection) throws(OptionError) {
         client = try Self.client(options)
@@ -28,15 +29,23 @@ public struct HTTPProbe: ConfigurableKind {
         rules.compression = try Self.compression(options, accepted: headers["Accept-Encoding"] ?? "")
         rules.bodyLimit = try options.size("body_size_limit").flatMap { $0 > 0 ? $0 : nil }
         rules.head = try HTTPHeadRules(options)
-        let asksForCompression: Bool = ["gzip", "deflate", "br", "zstd"].contains { [headers] in
-            Self.accepts($0, by: headers["Accept-Encoding"] ?? "")
-        }
-        rules.content = try HTTPContentRules(options, readsCompressedBody: asksForCompression && rules.compression == nil)
+        rules.content = try HTTPContentRules(options, readsCompressedBody: readsCompressedBody)
         if !receivesBody, rules.content.needsBody { options.warn("method", "is HEAD, so the checks of the body see an empty one") }
         if try options.bool("enable_http3") == true { options.unsupported("HTTP/3", key: "enable_http3") }
     }
 
-    public var receivesBody: Bool { method != "HEAD" }
+    var receivesBody: Bool { method != "HEAD" }
+
+    /// Whether the server may compress the body, which the module's validators then read as it arrives.
+    private var readsCompressedBody: Bool {
+        rules.compression == nil && ["gzip", "deflate", "br", "zstd"].contains { Self.accepts($0, by: headers["Accept-Encoding"] ?? "") }
+    }
+
+    /// Whether the module decompresses the body, although the request does not allow that compression.
+    private var lacksCompression: Bool {
+        guard let format = rules.compression, let accepted = headers["Accept-Encoding"], !accepted.isEmpty else { return false }
+        return !Self.accepts(format == .gzip ? "gzip" : "deflate", by: accepted)
+    }
 
     /// Why a target cannot have this `hostname`; nil when it can.
     public func conflict(withHostname hostname: String) -> String? {
@@ -47,6 +56,7 @@ public struct HTTPProbe: ConfigurableKind {
 
     public func start(_ run: ProbeRun) {
         if let conflict = conflict(withHostname: run.hostname) { return run.giveUp(conflict) }
+        run.labelSecrets = labelSecrets
         guard let request = run.parsedAddress({ text throws(AddressError) in try request(for: text, in: run) }) else { return }
         run.awaitMemoryTurn { send(request, check: ResponseCheck(rules, reserved: $0), in: run) }
     }
@@ -117,10 +127,28 @@ extension HTTPProbe: CheckedKind {
         probe.rules = rules.applying(checks)
         probe.method = checks.request.method ?? method
         probe.body = checks.request.body.map { Array($0.revealed.utf8) } ?? body
+        probe.labelSecrets = checks.request.secrets
         probe.headers.replace(by: checks.request.headers)
         let replaced: Set<String> = Set(checks.request.headers.map { $0.name.lowercased() })
         probe.client.options.headers.removeAll { replaced.contains($0.name.lowercased()) }
         return probe
+    }
+
+    /// One sentence for each way in which the labels keep this module's own options from working.
+    func conflicts(with checks: TargetChecks) -> [String] {
+        let probe: HTTPProbe = applying(checks)
+        let head: String = "the label \(Target.Check.method.rawValue) is HEAD, so "
+        let encoding: String = "the label \(Target.Check.headers.rawValue) sets an Accept-Encoding that "
+        var found: [String] = []
+        if receivesBody, !probe.receivesBody {
+            if rules.content.hasModuleChecks { found.append(head + "the module's check of the body sees an empty body") }
+            if rules.compression != nil { found.append(head + "the module's compression gets no body") }
+        }
+        if rules.content.hasModuleChecks, !readsCompressedBody, probe.readsCompressedBody {
+            found.append(encoding + "lets the server compress the body, which the module's check then cannot read")
+        }
+        if probe.lacksCompression { found.append(encoding + "does not allow the module's compression") }
+        return found
     }
 }
 

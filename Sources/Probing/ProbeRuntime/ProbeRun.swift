@@ -27,6 +27,8 @@ public final class ProbeRun {
     public var retry: ((TargetProblem) -> Bool)?
     /// Secrets obtained during the run, such as a token. They are masked like the module's secrets.
     public var learnedSecrets: [Secret] = []
+    /// The headers and the body from the target's labels. They may be ordinary words, so they are masked only in text from the target.
+    public var labelSecrets: [Secret] = []
     /// The beginning of an HTTP error response, for the result's `ProbeScene`.
     public var errorResponse: ErrorResponse?
     private var redirectHost: String?
@@ -151,8 +153,18 @@ public final class ProbeRun {
         certificates = certificates?.joined(with: located) ?? located
     }
 
-    /// Text from the target, without the module's secrets.
-    public func masking(_ text: String) -> String { Secret.masking(request.secrets + learnedSecrets, in: text) }
+    /// Text from the target, without the secrets of the module and the labels.
+    public func masking(_ text: String) -> String { Secret.masking(request.secrets + learnedSecrets + labelSecrets, in: text) }
+
+    /// A result's detail, without secrets. The hosts to which redirects have led are text from the target, wherever the detail names them.
+    private func withoutSecrets(_ detail: String) -> String {
+        var text: String = detail
+        if !labelSecrets.isEmpty {
+            let hosts: [String] = (redirectHost.map { [$0] } ?? []) + lookup.names.filter { $0 != lookup.firstHost }
+            for host in hosts { text = text.replacing(host, with: masking(host)) }
+        }
+        return Secret.masking(request.secrets + learnedSecrets, in: text)
+    }
 
     // MARK: Long work
 
@@ -268,7 +280,7 @@ public final class ProbeRun {
             }
         }
         var result = ProbeResult(
-            outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
+            outcome: outcome, detail: detail.isEmpty ? "" : withoutSecrets(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         result.address = lookup.address
@@ -292,7 +304,7 @@ public final class ProbeRun {
 
     private var scene: ProbeScene {
         var response: ErrorResponse? = errorResponse
-        response?.secrets = request.secrets + learnedSecrets
+        response?.secrets = request.secrets + learnedSecrets + labelSecrets
         let isAtFirstHost: Bool = redirectHost == nil && reportsLookup
         return ProbeScene(address: dialled ?? (isAtFirstHost ? lookup.address : nil), host: redirectHost.map(masking), response: response)
     }

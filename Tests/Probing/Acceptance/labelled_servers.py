@@ -73,6 +73,7 @@ class Shop:
         self.url, self.secure_url, self.authority = f"http://{plain}", f"https://{secure}", directory / "cert.pem"
         application = f"client_body_buffer_size 64k; location / {{ proxy_pass http://{HOST}:{port}; proxy_set_header Host $http_host; }}"
         redirects = f"location /307 {{ return 307 /; }} location /302 {{ return 302 /; }} location /away {{ return 307 http://{other}/; }}"
+        redirects += " location /echo { return 307 http://$http_x_token.localhost:$arg_port/; }"
         start_nginx(stack, directory, [
             f"listen {plain}; absolute_redirect off; {application} {redirects}", f"listen {other}; {application}",
             f"listen {secure} ssl default_server; ssl_reject_handshake on;",

@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import subprocess
 
 import pytest
@@ -12,6 +13,9 @@ MODULES = {"modules": {
     "plain": {"prober": "http"},
     "own": {"prober": "http", "http": {"method": "PUT", "body": "own", "headers": {"X-Token": "old", "X-Kept": "1"},
                                        "http_headers": {"X-Team": {"values": ["old"]}}}},
+    "checking": {"prober": "http", "http": {"fail_if_body_matches_regexp": ["error"]}},
+    "packed": {"prober": "http", "http": {"fail_if_body_matches_regexp": ["error"], "compression": "gzip"}},
+    "head": {"prober": "http", "http": {"method": "HEAD"}},
     "written": {"prober": "http", "http": {"method": "POST", "body": BODY, "headers": {"X-Token": "hush", "Content-Type": "text/x"}}},
 }}
 POST = {"method": "post", "request_body": BODY, "headers": "x-token:hush\r\n\nContent-Type: text/x\n"}
@@ -58,11 +62,41 @@ def test_host_is_also_the_name_for_tls(probe, shop, module):
     assert shop.requests[-1][1].get_all("Host") == ["shop.example"]
 
 
-def test_a_body_check_with_head_is_refused(binary, tmp_path, shop):
-    write_groups(tmp_path / "targets.json", (shop.url, {"module": "http", "quorum_method": "HEAD", "quorum_body_not": "error"}))
-    result = subprocess.run([binary, "check-config", "--watch.file=targets.json"], cwd=tmp_path, capture_output=True, text=True,
-                            timeout=150)
-    assert result.returncode == 2 and "sees an empty body" in result.stdout + result.stderr
+@pytest.mark.parametrize(("module", "labels", "words"), [
+    ("http", {"quorum_method": "HEAD", "quorum_body_not": "error"}, "sees an empty body"),
+    ("checking", {"quorum_method": "HEAD"}, "sees an empty body"),
+    ("checking", {"quorum_headers": "Accept-Encoding: gzip"}, "lets the server compress the body"),
+    ("packed", {"quorum_headers": "Accept-Encoding: identity"}, "does not allow the module's compression"),
+    ("plain", {"quorum_headers": "host: a.example", "__param_hostname": "b.example"}, "differs from the target's hostname"),
+    ("plain", {"quorum_headers": "Host: a.example", "__param_hostname": "a.example"}, ""),
+    ("plain", {"quorum_method": "HEAD", "quorum_headers": "Accept-Encoding: gzip"}, ""),
+    ("plain", {"quorum_headers": "Accept-Encoding: gzip", "quorum_body_not": "error"}, ""),
+    ("checking", {"quorum_method": "POST", "quorum_headers": "Accept-Encoding: identity"}, ""),
+    ("packed", {"quorum_headers": "Accept-Encoding: gzip"}, ""),
+    ("head", {"quorum_method": "GET", "quorum_body": "Shop"}, ""),
+], ids=str)
+def test_a_label_that_defeats_a_check_is_refused(binary, tmp_path, module, labels, words):
+    (tmp_path / "modules.yml").write_text(json.dumps(MODULES))
+    write_groups(tmp_path / "targets.json", ("http://shop.example", {"module": module} | labels))
+    result = subprocess.run([binary, "check-config", "--watch.file=targets.json", "--probe.config-file=modules.yml"], cwd=tmp_path,
+                            capture_output=True, text=True, timeout=150)
+    output = result.stdout + result.stderr
+    assert result.returncode == (2 if words else 0) and (words in output if words else "empty body" not in output), output
+
+
+@pytest.mark.parametrize("module", ["http_2xx", "plain"])
+def test_only_the_targets_echo_is_masked(probe, shop, module):
+    def output(path, **labels):
+        return probe(shop.url + path, module, method="POST", **labels).stdout
+    body = '{"query":"{ status body.body }"}'
+    refused = output("/", request_body=body, headers="X-Token: expected-by-nobody")
+    assert "status 401; expected: 2xx" in refused and "query" not in refused and "nobody" not in refused
+    echoed = output("/", request_body=body, headers="X-Token: hush", json="body.body == 'other'")
+    assert 'body.body is "' in echoed and "expected: body.body == 'other'" in echoed and "query" not in echoed
+    with socket.socket(socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET) as refusing:
+        refusing.bind(("", 0))
+        redirected = output(f"/echo?port={refusing.getsockname()[1]}", headers="X-Token: planted", follow_redirects="true")
+    assert "xxxxx.localhost" in redirected and "planted" not in redirected
 
 
 def test_a_new_token_keeps_the_name_and_the_history(cleanup, tmp_path, start_cluster):

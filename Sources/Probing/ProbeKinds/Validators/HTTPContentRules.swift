@@ -71,6 +71,8 @@ struct HTTPContentRules: Sendable {
     var needsBody: Bool { searchesBody || readsJSON }
     var searchesBody: Bool { !bodyRules.isEmpty || !texts.isEmpty }
     var readsJSON: Bool { !jsonRules.isEmpty || labelCondition != nil }
+    /// Whether the module's own validators read the body.
+    var hasModuleChecks: Bool { !bodyRules.isEmpty || !jsonRules.isEmpty }
     var hasLabelChecks: Bool { !texts.isEmpty || labelCondition != nil }
     /// Whether the only body check in the target's labels is a forbidden text. Such a check would wrongly pass on an undecoded body.
     var onlyForbidsText: Bool { labelCondition == nil && !texts.isEmpty && !texts.contains { $0.mustOccur } }
@@ -95,7 +97,8 @@ struct HTTPContentRules: Sendable {
     /// - Parameters:
     ///   - body: nil to check only the headers.
     ///   - decoded: the decompressed body, if `body` is still compressed. Only the checks from the target's labels read it.
-    func verdict(headers: HeaderFields, body: [UInt8]?, decoded: [UInt8]? = nil) -> Verdict {
+    ///   - secrets: the texts to mask in the values that the detail quotes from the response.
+    func verdict(headers: HeaderFields, body: [UInt8]?, decoded: [UInt8]? = nil, secrets: [Secret] = []) -> Verdict {
         for item in headerRules {
             let values = headers.values(of: item.header)
             if values.isEmpty ? item.allowsMissing : values.contains(where: item.rule.expression.matches) == item.rule.mustMatch {
@@ -109,8 +112,8 @@ struct HTTPContentRules: Sendable {
         if let (text, mustOccur) = texts.first(where: { plain[...].includes(Array($0.text.utf8)[...]) != $0.mustOccur }) {
             return Self.mismatch(plain, mustOccur ? "lacks the expected \(text.quoted)" : "has the forbidden \(text.quoted)")
         }
-        let own: Verdict = jsonRules.reduce(.accepted) { $0 == .accepted ? $1.verdict(on: body) : $0 }
-        return own == .accepted ? labelCondition?.verdict(on: plain) ?? own : own
+        let own: Verdict = jsonRules.reduce(.accepted) { $0 == .accepted ? $1.verdict(on: body, secrets: secrets) : $0 }
+        return own == .accepted ? labelCondition?.verdict(on: plain, secrets: secrets) ?? own : own
     }
 
     private static func mismatch(_ body: [UInt8], _ violation: String) -> Verdict {

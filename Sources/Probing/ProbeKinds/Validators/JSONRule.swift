@@ -27,8 +27,8 @@ struct JSONRule: Sendable {
         return rules
     }
 
-    func verdict(on body: [UInt8]) -> HTTPContentRules.Verdict {
-        switch condition.check(body, expecting: mustHold) {
+    func verdict(on body: [UInt8], secrets: [Secret]) -> HTTPContentRules.Verdict {
+        switch condition.check(body, expecting: mustHold, masking: { Secret.masking(secrets, in: $0) }) {
         case .expected: .accepted
         case .mismatch(let found): .jsonMismatch(reason: "JSON mismatch", (found.isEmpty ? "" : found + "; ") + "expected: \(expectation)")
         case .invalid(let flaw): .jsonMismatch(reason: "invalid JSON", "\(flaw); expected: \(expectation)")

@@ -98,8 +98,9 @@ final class ResponseCheck: ResponseHandler {
         let other: HTTPFailure? = unread ?? rules.head.transportFailure(head, isSecure: transfer.url.isSecure)
         let lacksBody: Bool = contentRules.needsBody && content == nil
         if contentRules.needsBody, unread == nil { run.noteBody(bytes: length, wasKept: !lacksBody) }
+        let secrets: [Secret] = run.labelSecrets
         run.offload(cost: contentRules.cost(headers: head.headers, bodyBytes: content == nil ? 0 : length)) {
-            contentRules.verdict(headers: head.headers, body: content?.bytes, decoded: decoded?.content?.bytes)
+            contentRules.verdict(headers: head.headers, body: content?.bytes, decoded: decoded?.content?.bytes, secrets: secrets)
         } then: { [self] verdict in
             if !lacksBody || (rules.compression == .gzip && length == 0) { blame(nil) }
             switch verdict {
