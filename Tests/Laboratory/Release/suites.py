@@ -96,7 +96,8 @@ SUITES: dict[str, Suite] = {
     "test-mixed-versions": Suite(
         0.3, ("Tests/Consensus/LogStorageTests/Fixtures/store-c6657c6d.gz.txt",
               *python("check_membership check_spanning_outage check_former_rules check_former_warnings check_upgraded_lists test_sites"),
-              *python("check_mixed_lists check_upgraded_names check_upgraded_requests"))),
+              *python("check_mixed_lists check_upgraded_names check_upgraded_requests check_mixed_histogram"),
+              *python("check_mixed_response_times test_response_times"))),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
