@@ -40,9 +40,10 @@ package enum PublicFeed {
     private static func entry(outages: [(title: String, outage: PublicDocument.Outage)], start: Timestamp) -> AtomFeed.Entry {
         let down: [String] = distinct(outages.filter { $0.outage.end == nil }.map { $0.title })
         let all: [String] = distinct(outages.map { $0.title })
+        // The headline never calls the whole entry resolved, because a target that is still down may have been removed from it.
         let headline: String =
             down.isEmpty
-            ? "Resolved: \(subject(all)) \(all.count == 1 ? "was" : "were") down"
+            ? "\(subject(all)) \(all.count == 1 ? "is" : "are") up again"
             : "\(subject(down)) \(down.count == 1 ? "is" : "are") down"
         let lines: [String] = outages.map { title, outage in
             // The downtime of an open outage grows, and would change the entry with every request.

@@ -82,9 +82,9 @@ def test_an_entry_is_the_same_everywhere_until_the_target_recovers(cleanup, tmp_
     edited, _, _ = entries(urls[leader], ["Shop is down", "We look into it.", planned])
     assert (edited.id, edited.updated) == (outage.id, outage.updated)
     write_targets(tmp_path, [(Target(cleanup), renamed), *others])
-    entries(urls[other], ["Resolved: Shop was down", "We look into it.", planned])
+    entries(urls[other], ["Shop is up again", "We look into it.", planned])
     cluster.succeed("notice", "end")
-    after = entries(urls[survivor], ["Past notice: We look into it.", "Resolved: Shop was down", planned])
+    after = entries(urls[survivor], ["Past notice: We look into it.", "Shop is up again", planned])
     assert [entry.id for entry in after] == [notice.id, outage.id, plan.id]
     assert after[0].updated_parsed > notice.updated_parsed and after[1].updated_parsed > outage.updated_parsed
     assert (after[1].published, after[2].updated) == (outage.published, plan.updated)

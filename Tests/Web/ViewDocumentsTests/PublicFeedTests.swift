@@ -23,7 +23,7 @@ import ViewDocuments
     @Test func `targets that die together share an entry, which each recovery updates`() throws {
         let ends: [[Int64?]] = [[nil, nil], [60, nil], [60, 50]]
         let stages = try ends.flatMap { try entries([down("Mail", to: $0[0]), down("Shop", to: $0[1])]) }
-        #expect(stages.map(\.title) == ["Mail and Shop are down", "Shop is down", "Resolved: Mail and Shop were down"])
+        #expect(stages.map(\.title) == ["Mail and Shop are down", "Shop is down", "Mail and Shop are up again"])
         #expect(Set(stages.map(\.id)).count == 1)
         #expect(stages[0].updated < stages[1].updated && stages[1].updated < stages[2].updated)
         let many = try entries((0..<50).map { down("Shop \($0)") })
