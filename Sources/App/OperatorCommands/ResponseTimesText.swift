@@ -20,6 +20,11 @@ enum ResponseTimesText {
         (missing ?? []).map(\.text.printable) + (isExample == true ? ["The response times include the demo's example data."] : [])
     }
 
+    static func notes(of report: UptimeDocument) -> [String] {
+        (report.responseTimesFrom.map { ["The response times begin only on \($0)."] } ?? [])
+            + notes(missing: report.missingProbers, isExample: report.isExample)
+    }
+
     private static func percentile(_ seconds: Double?, isTimeout: Bool?) -> String {
         guard let seconds else { return isTimeout == true ? timeout : "-" }
         let value: String = "\((seconds * (seconds < 1 ? 1e6 : 1e3)).rounded() / 1e3)"

@@ -14,7 +14,7 @@ enum UptimeText {
             lines += ["Uptime of \(count) \(period(of: found)): \(percent(found.uptime.ratio))", ""]
             lines += table(found.group?.uppercased() ?? "TARGET", rows, periodSeconds: length)
             if found.isCut { lines.append(limitNote) }
-            lines += ResponseTimesText.notes(missing: found.missingProbers, isExample: found.isExample)
+            lines += ResponseTimesText.notes(of: found)
             lines += outages(found)
         }
         return lines + [""] + table("NODE", found.nodes, periodSeconds: length)
@@ -26,7 +26,7 @@ enum UptimeText {
         let caveats: [String?] = [
             found.isStale ? staleNote : nil, found.total == 0 ? "no targets found" : partial, found.isCut ? limitNote : nil,
         ]
-        return caveats.compactMap { $0 } + ResponseTimesText.notes(missing: found.missingProbers, isExample: found.isExample)
+        return caveats.compactMap { $0 } + ResponseTimesText.notes(of: found)
     }
 
     private static let staleNote: String = "The history ends at the node's last view, which is not current."

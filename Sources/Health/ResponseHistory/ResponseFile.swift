@@ -117,6 +117,7 @@ public struct ResponseFile: Sendable {
         let exampleEnd: Int64 = example.number()
         var reply: ResponseReply = ResponseReply(figures: cells)
         reply.isExample = query.ranges.contains { !$0.range.isEmpty && $0.range.lowerBound < exampleEnd }
+        reply.firstDay = try table?.firstDay
         return reply
     }
 

@@ -62,6 +62,8 @@ public struct ResponseReply: Equatable, Sendable {
     public var figures: [ResponseFigures?]?
     /// Whether a range has the demo's example data.
     public var isExample: Bool = false
+    /// The first UTC day that the prober has stored, counted since 1970. Nil if it has stored none yet.
+    public var firstDay: Int64?
 
     init(figures: [ResponseFigures?]?) { self.figures = figures }
 
@@ -70,12 +72,15 @@ public struct ResponseReply: Equatable, Sendable {
         var reader: PackedReader = PackedReader(packed)
         let hasFigures: Bool = reader.number(atMost: 1) == 1
         isExample = reader.number(atMost: 1) == 1
+        let day: Int64 = reader.number(atMost: Hours.last)
+        firstDay = day == 0 ? nil : day
         figures = hasFigures ? (0..<query.targets.count * query.ranges.count).map { _ in ResponseFigures.read(from: &reader) } : nil
         guard !reader.isDamaged, reader.isAtEnd else { return nil }
     }
 
     public var packed: [UInt8] {
         var bytes: [UInt8] = [figures == nil ? 0 : 1, isExample ? 1 : 0]
+        bytes.pack(firstDay ?? 0)
         for cell in figures ?? [] { ResponseFigures.pack(cell, into: &bytes) }
         return bytes
     }

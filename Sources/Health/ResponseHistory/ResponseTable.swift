@@ -49,6 +49,13 @@ final class ResponseTable {
     /// Whether a write has completed.
     var hasContent: Bool { get throws { try database.value("PRAGMA user_version")?.integer != 0 } }
 
+    /// The earliest day with counts, counted since 1970.
+    var firstDay: Int64? {
+        get throws {
+            try database.value("SELECT min(number) - \(Period.firstDay) FROM periods WHERE number >= \(Period.firstDay)")?.integer
+        }
+    }
+
     func reading<Value>(_ body: () throws -> Value) throws -> Value { try database.transaction(.read, body) }
 
     /// Stores all that `body` writes or nothing, and deletes the periods that are no longer kept.

@@ -29,6 +29,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var longestOutages: [Outage]?
     /// How many targets had an outage in this period that the history no longer describes in detail.
     public var targetsWithLostOutages: Int?
+    /// The UTC day on which the response times begin. Present only if they cover less of the period than the uptime does.
+    public var responseTimesFrom: String?
     /// The probers whose response times the rows lack. Absent if there is none.
     public var missingProbers: [MissingProberDocument]?
     /// True if the response times include the demo's example data, and otherwise absent.
@@ -83,6 +85,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         case window, from, to, total, uptime, targets, group, groups, nodes
         case longestOutages = "longest_outages"
         case targetsWithLostOutages = "targets_with_lost_outages"
+        case responseTimesFrom = "response_times_from"
         case missingProbers = "missing_probers"
         case isExample = "example"
         case periodSeconds = "period_seconds"

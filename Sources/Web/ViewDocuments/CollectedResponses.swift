@@ -8,6 +8,8 @@ package struct CollectedResponses: Sendable {
     package private(set) var missing: [MissingProberDocument] = []
     /// Whether any figure is from the demo's example data.
     package private(set) var isExample: Bool = false
+    /// The first UTC day that any prober has stored, counted since 1970.
+    private(set) var firstDay: Int64?
     private let targetCount: Int
     /// The probers that have told, sorted by name. Each has, for each target in turn, one item for each range.
     private var probers: [(name: String, figures: [ResponseFigures?])] = []
@@ -19,13 +21,15 @@ package struct CollectedResponses: Sendable {
 
     package var proberNames: [String] { probers.map(\.name) }
 
-    /// - Parameter targets: the numbers of the targets that `figures` is about, in its order.
-    package mutating func add(_ figures: [ResponseFigures?], of prober: String, targets: [Int], isExample: Bool) {
+    /// - Parameter targets: the numbers of the targets that the replies are about, in their order.
+    package mutating func add(_ replies: [ResponseReply], of prober: String, targets: [Int]) {
+        let figures: [ResponseFigures?] = replies.flatMap { $0.figures ?? [] }
         var all: [ResponseFigures?] = [ResponseFigures?](repeating: nil, count: targetCount * ranges.count)
         for (cell, one) in figures.enumerated() { all[targets[cell / ranges.count] * ranges.count + cell % ranges.count] = one }
         probers.append((prober, all))
         probers.sort { $0.name < $1.name }
-        self.isExample = self.isExample || isExample
+        isExample = isExample || replies.contains(where: \.isExample)
+        firstDay = (replies.map(\.firstDay) + [firstDay]).compactMap(\.self).min()
     }
 
     package mutating func add(missing prober: String, _ reason: MissingProberDocument.Reason) {

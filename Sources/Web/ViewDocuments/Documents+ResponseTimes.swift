@@ -57,7 +57,13 @@ extension UptimePeriod {
 
 extension UptimeDocument {
     /// - Parameter responses: about the targets of the rows, for one range.
-    package mutating func add(_ responses: CollectedResponses) {
+    package mutating func add(_ responses: CollectedResponses, at wall: WallTime) {
+        let hours: Hours = responses.ranges[0]
+        let uptimeStart: Int64 = coveredSeconds.map { min(hours.end, wall).milliseconds - Int64($0 * 1_000) } ?? 0
+        let first: Int64 = (responses.firstDay ?? wall.milliseconds / ReportDays.dayMilliseconds) * ReportDays.dayMilliseconds
+        if first > max(hours.start.milliseconds, uptimeStart), !responses.proberNames.isEmpty {
+            responseTimesFrom = Timestamp(milliseconds: first).date
+        }
         for number in targets.indices { targets[number].responseTimes = responses.median(ofTarget: number, range: 0) }
         missingProbers = responses.missing.isEmpty ? nil : responses.missing
         isExample = responses.isExample ? true : nil

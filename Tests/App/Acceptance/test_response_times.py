@@ -37,7 +37,7 @@ def counts(cluster, target, at_least, probers="abc", name="a"):
 
 def shows(cluster, command, text, name="a"):
     def check():
-        assert text in cluster.run(command, name=name).stdout
+        assert text in cluster.run(*command.split(), name=name).stdout
     eventually(check)
 
 
@@ -171,6 +171,22 @@ def test_a_damaged_file_costs_only_this_history(start_cluster, cleanup, tmp_path
     def has_no_finding():
         assert "response times" not in cluster.run("status").stdout
     eventually(has_no_finding)
+
+
+def test_a_report_says_when_its_response_times_begin_later_than_its_uptime(start_cluster, cleanup, tmp_path):
+    write_list(tmp_path, {"site": (start_timed_site(cleanup), {})})
+    cluster = start_cluster(*FLAGS, names="a", launcher=shifting_clocks(tmp_path))
+    cluster.wait_for({"site": "up"})
+    counts(cluster, "site", 5, probers="a")
+    stop(cluster, "a")
+    set_clocks(tmp_path, "a", 72 * HOUR)
+    cluster.start("a")
+    counts(cluster, "site", 5, probers="a")
+    assert "begin only" not in cluster.succeed("watch", "uptime")
+    stop(cluster, "a")
+    (tmp_path / "a/response-times.sqlite").unlink()
+    cluster.start("a")
+    shows(cluster, "watch uptime", "The response times begin only on 20")
 
 
 def test_the_history_stops_before_the_disk_is_almost_full(start_cluster, cleanup, tmp_path):

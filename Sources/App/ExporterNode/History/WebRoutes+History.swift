@@ -96,7 +96,8 @@ extension WebRoutes {
         }
         if request.queryValue("probers") != "false", !document.targets.isEmpty, let responseTimes {
             let positions: [Int] = documents.positions(of: document.targets, in: snapshot.view)
-            document.add(await responseTimes.collect(positions, in: snapshot.view, ranges: [period.hours(at: driver.wall)]))
+            let wall: WallTime = driver.wall
+            document.add(await responseTimes.collect(positions, in: snapshot.view, ranges: [period.hours(at: wall)]), at: wall)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness(of: snapshot)
         return try json(document)

@@ -51,8 +51,7 @@ final class ResponseTimeSource: Sendable {
             }
             for await (name, targets, replies) in group {
                 switch replies {
-                case .success(let all):
-                    collected.add(all.flatMap { $0.figures ?? [] }, of: name, targets: targets, isExample: all.contains(where: \.isExample))
+                case .success(let all): collected.add(all, of: name, targets: targets)
                 case .failure(let reason): collected.add(missing: name, reason)
                 }
             }

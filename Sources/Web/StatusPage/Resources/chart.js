@@ -29,8 +29,9 @@ function responseText(times) {
   return `${p50 === "–" ? "no response time" : `p50\u00a0${p50}, p95\u00a0${p95}`}, ${failed}\u00a0failed`;
 }
 
-const responseNotes = ({ missing_probers: missing = [], example }) =>
-  [...missing.map(prober => prober.text), ...example ? ["The response times include the demo's example data."] : []];
+const responseNotes = ({ missing_probers: missing = [], example, response_times_from: from }) =>
+  [...from ? [`The response times begin only on ${from}.`] : [], ...missing.map(prober => prober.text),
+    ...example ? ["The response times include the demo's example data."] : []];
 
 function requestChart() {
   for (const button of $("chart-periods").children) button.setAttribute("aria-pressed", button.value === chartPeriod);
