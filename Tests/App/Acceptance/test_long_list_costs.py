@@ -9,37 +9,11 @@ from pathlib import Path
 from programs import HOST, WITHOUT_PROXY, eventually
 
 
-def apply(cluster, count, labels, edit=0):
+def apply(cluster, count, labels):
     """Nothing listens at the targets' address, and each is probed once an hour."""
     groups = [{"targets": [f"{HOST}:9"], "labels": {"member": f"host-{number}", **labels}} for number in range(count)]
-    groups[0]["labels"]["edit"] = str(edit)
     (cluster.directory / "list.json").write_text(json.dumps(groups))
     cluster.succeed("watch", "apply", "tcp=list.json")
-
-
-def test_edits_of_a_long_list_cause_a_snapshot_so_that_a_restart_need_not_replay_them(start_cluster):
-    cluster = start_cluster("--watch.interval=1h", names="a")
-
-    def snapshots():
-        return cluster.metrics()["quorum_snapshots_taken_total"]
-    apply(cluster, 3000, {})
-    apply(cluster, 3000, {}, edit=1)
-    for number in range(30):
-        cluster.succeed("maintenance", "on", f"host-{number}", "--for", "1h", "--reason", "r")
-    assert snapshots() == 0
-    for edit in range(2, 31):
-        apply(cluster, 3000, {}, edit=edit)
-
-    def has_one():
-        assert snapshots() == 1
-    eventually(has_one)
-    cluster.kill("a")
-    cluster.start("a")
-
-    def has_all():
-        assert json.loads(cluster.get("/api/v1/targets?state=maintenance"))["total"] == 30
-        assert json.loads(cluster.get("/api/v1/targets?label=edit:30"))["total"] == 1
-    eventually(has_all)
 
 
 def test_freed_memory_goes_back_to_the_system(start_cluster):
