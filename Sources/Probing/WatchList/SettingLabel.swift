@@ -16,7 +16,18 @@ public enum SettingLabel {
     static func mayConcern(_ label: Target.Label) -> Bool {
         let name: Span<UInt8> = label.name.utf8.span
         for position in 0..<min(3, name.count) where name[position] | 0x20 == UInt8(ascii: "q") { return true }
-        return false
+        return unprefixed(label) != nil
+    }
+
+    /// The check that a label is named after, if only `quorum_` is missing. Other names, such as `method`, are common as ordinary labels.
+    private static func unprefixed(_ label: Target.Label) -> Target.Check? {
+        guard let first = label.name.utf8.first, first == UInt8(ascii: "h") || first == UInt8(ascii: "d") else { return nil }
+        switch label.name {
+        case "header", "headers": return label.value.contains(":") ? .headers : nil
+        case "dns_type": return .dnsType
+        case "dns_answer": return .dnsAnswer
+        default: return nil
+        }
     }
 
     /// The error for a setting that does not exist, or for a check or a histogram with a bad value; nil otherwise. A warning would not be
@@ -56,6 +67,9 @@ public enum SettingLabel {
 
     /// The warning about a check that works, but perhaps not as its writer expects; nil for any other label.
     public static func advice(about label: Target.Label) -> String? {
+        if let check = unprefixed(label), check != .headers {
+            return "the label \(label.name) does not change the probe; did you mean \(check.rawValue)?"
+        }
         guard [.body, .forbiddenBody].contains(label.check) else { return nil }
         let isPattern: Bool = label.value.hasPrefix("pat(") || (label.value.hasPrefix("*") && label.value.hasSuffix("*"))
         if isPattern { return "the label \(label.name) is plain text, so * is no wildcard in it" }
@@ -108,6 +122,8 @@ public enum SettingLabel {
 
     private static func meant(by label: Target.Label) -> String? {
         guard label.isSetting else {
+            // An ordinary label would publish the headers' secrets.
+            if unprefixed(label) == .headers { return Target.Check.headers.rawValue }
             // The typo may be in the prefix `quorum_`.
             guard mayConcern(label) else { return nil }
             return names.first { NearestName.edits(from: label.name.lowercased(), to: $0) <= 2 }

@@ -99,6 +99,18 @@ def test_only_the_targets_echo_is_masked(probe, shop, module):
     assert "xxxxx.localhost" in redirected and "planted" not in redirected
 
 
+@pytest.mark.parametrize(("name", "value", "status", "hint"), [
+    ("headers", "Authorization: Bearer hush", 2, "quorum_headers"), ("dns_type", "MX", 0, "quorum_dns_type"), ("header", "blue", 0, None),
+])
+def test_a_label_without_its_prefix_is_named_and_publishes_no_header(binary, tmp_path, shop, name, value, status, hint):
+    write_groups(tmp_path / "targets.json", (shop.url, {"module": "http", name: value}))
+    result = subprocess.run([binary, "check-config", "--watch.file=targets.json"], cwd=tmp_path, capture_output=True, text=True,
+                            timeout=150)
+    output = result.stdout + result.stderr
+    assert result.returncode == status and "hush" not in output
+    assert f"did you mean {hint}?" in output if hint else "did you mean" not in output
+
+
 def test_a_new_token_keeps_the_name_and_the_history(cleanup, tmp_path, start_cluster):
     shop, file, body = Shop(cleanup, tmp_path, "second"), tmp_path / "targets.json", "line\n" * 1_638 + "\r\n"
 
