@@ -20,7 +20,7 @@ extension Documents {
         let down: [TargetStatus] = count(.down) == 0 ? [] : overview.positions(matching: filter).prefix(limit).map { reading[$0] }
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
             counts: counts(count), isBlind: reading.isBlind, down: down.map(\.name),
-            groups: scope.explanation.prefix(limit).map { document($0, reading) },
+            groups: scope.explanation(from: reader).prefix(limit).map { document($0, reading) },
             list: view.targetSet.list.map { list in
                 TargetListMarkDocument(
                     digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
@@ -141,7 +141,7 @@ extension Documents {
 
     /// Takes the targets that went down together out of `positions`, and returns their groups.
     private func foldOutages(_ positions: inout [Int], _ reading: ViewReading, apart: Set<Int>) -> [TargetGroupDocument] {
-        let groups = reading.overview.explanation
+        let groups = reader.explanation(of: reading)
         guard let name = groups.first?.label.name else { return [] }
         let down = Dictionary(grouping: reading.filter { $0.state == .down && !apart.contains($0.position) }) { $0.target.label(name) }
         var listed = Set(positions)

@@ -31,8 +31,8 @@ package struct TargetScope {
     }
 
     /// The label groups that explain which targets of the scope are down. Each group counts only targets within the scope.
-    var explanation: [TargetGroup] {
-        let all: [TargetGroup] = reading.overview.explanation
+    func explanation(from reader: ViewReader) -> [TargetGroup] {
+        let all: [TargetGroup] = reader.explanation(of: reading)
         guard !labels.isEmpty, let name = all.first?.label.name else { return all }
         let explaining: Set<String> = Set(all.map(\.label.value))
         return reading.overview.groups(of: positions, by: name).filter {

@@ -75,6 +75,12 @@ public final class ViewReading: RandomAccessCollection, Sendable {
         }
     }
 
+    /// Whether both readings have the same target set in the same states. This takes constant time if one was taken from the other.
+    public func hasSameStates(as other: ViewReading) -> Bool {
+        view.targetSet.revision == other.view.targetSet.revision && overview.states == other.overview.states
+            && view.targetSet == other.view.targetSet
+    }
+
     /// Whether the states of an unchanged target set are still the same at `later`. Time alone only ends maintenance and flapping.
     private func lasts(until later: ClusterTime) -> Bool {
         later >= time && flapping.allSatisfy { view.targetSet.rows[$0].isFlapping(at: later) }
