@@ -147,6 +147,8 @@ def silence(node):
 
 def outlets(node):
     def maintenance():
+        # Rounds are at least 100 ms apart, so a command right after another one would only measure that.
+        time.sleep(0.3)
         spent = node.run("maintenance on host-7 --for 1h --reason r")
         node.run("maintenance off host-7")
         return spent
