@@ -8,6 +8,7 @@ import WireFormat
 struct LeaderPlanners: Equatable, Sendable {
     private var rounds: RoundPlanner
     private var verdicts: TargetVerdictPlanner
+    private var outages: OutagePlanner = OutagePlanner()
     private var sources: SourcePlanner
     private var maintenance: MaintenancePlanner = MaintenancePlanner()
 
@@ -84,7 +85,8 @@ struct LeaderPlanners: Equatable, Sendable {
         // If the round carries a requested change, such as a new target list, it may already fill a whole entry. Then plan its outages
         // without the probers' reports, to keep that part small.
         let reports: [TargetReport] = targets?.encoded == nil ? verdicts.agedReports(at: now) : []
-        round.outages = OutageRound(after: view, holds: holds, reports: reports, at: round.clusterTime)
+        let outlines: [TargetReport] = reports.isEmpty ? [] : verdicts.outlines(at: now)
+        round.outages = outages.plan(after: view, holds: holds, reports: reports, outlines: outlines, at: round.clusterTime)
         return round
     }
 }

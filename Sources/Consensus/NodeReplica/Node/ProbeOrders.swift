@@ -5,6 +5,7 @@ import RaftCore
 struct ProbeOrders: Sendable {
     private var last: WatchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)
     private var lastExtraProbes: ExtraProbes = ExtraProbes()
+    private var planner: ExtraProbePlanner = ExtraProbePlanner()
     /// The applied index at which `lastExtraProbes` were computed.
     private var extraProbesIndex: LogIndex?
 
@@ -22,12 +23,11 @@ struct ProbeOrders: Sendable {
         return order.isSame(as: last) ? nil : order
     }
 
-    /// The extra probes that the view requests, if those requests have changed. They are computed once for each applied entry, because that
-    /// reads every open outage.
+    /// The extra probes that the view requests, if those requests have changed. Only an applied entry can change them.
     mutating func newExtraProbes(in state: ReplicaSnapshot, holds: PageHolds) -> ExtraProbes? {
         guard state.appliedIndex != extraProbesIndex else { return nil }
         extraProbesIndex = state.appliedIndex
-        let extraProbes = ExtraProbes(of: state.view, holds: holds)
+        let extraProbes = planner.plan(state.view, holds: holds)
         guard extraProbes != lastExtraProbes else { return nil }
         lastExtraProbes = extraProbes
         return extraProbes

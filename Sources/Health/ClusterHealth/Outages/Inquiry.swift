@@ -31,6 +31,11 @@ public struct WantedProbe: Equatable, Sendable {
 extension ClusterHealthView {
     private static let repeatMilliseconds: UInt64 = 15_000
 
+    /// When the parents that are down were last asked for. `wantedProbes` reads no other time.
+    var lastRepeat: ClusterTime? {
+        clusterTime.map { ClusterTime(milliseconds: $0.milliseconds - $0.milliseconds % Self.repeatMilliseconds) }
+    }
+
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
     /// While the pages of targets wait for a parent that is down, that parent is probed every 15 s. Suppose that a gateway is probed
@@ -39,13 +44,12 @@ extension ClusterHealthView {
     ///
     /// - Complexity: O(open outages), and O(targets) while a page waits for a probe or a parent.
     public var wantedProbes: [WantedProbe] {
-        guard let ledger = uptime?.targets, let time = clusterTime else { return [] }
+        guard let ledger = uptime?.targets, let repeated = lastRepeat else { return [] }
         var latest: [ClusterTime?] = []
         func want(_ position: Int, at askedAt: ClusterTime) {
             if latest.isEmpty { latest = targetSet.rows.map { _ in nil } }
             latest[position] = max(latest[position] ?? askedAt, askedAt)
         }
-        let repeated: ClusterTime = ClusterTime(milliseconds: time.milliseconds - time.milliseconds % Self.repeatMilliseconds)
         for index in ledger.open {
             guard let details = ledger.tracks[index].details, details.isBehind || details.awaitsProbes,
                 let position = targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))

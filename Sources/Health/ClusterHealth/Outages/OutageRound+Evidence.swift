@@ -9,7 +9,10 @@ extension OutageRound {
     /// Works out `responded` and `independent` from the probers' reports.
     ///
     /// - Parameter ready: the reports of the voters that have probe results.
-    mutating func weigh(_ ready: [TargetReport], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime) {
+    /// - Returns: the targets for which the reports were consulted.
+    mutating func weigh(
+        _ ready: [TargetReport], for items: [OpenOutages.Item], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime
+    ) -> [TargetID] {
         let targetSet: TargetSet = view.targetSet
         func isMost(at position: Int, _ agrees: (TargetReport, TargetException?) -> Bool) -> Bool {
             let id: TargetID = targetSet.rows[position].id
@@ -38,8 +41,10 @@ extension OutageRound {
                 return success > from && success < until.milliseconds
             }
         }
-        for item in OpenOutages(undecided: view).targets where item.details.page == nil {
+        var weighed: [TargetID] = []
+        for item in items where item.details.page == nil {
             let id: TargetID = targetSet.rows[item.position].id
+            if item.details.awaitsProbes { weighed.append(id) }
             if let inquiry = item.details.inquiry,
                 targetSet.subjects(of: inquiry, at: item.position).allSatisfy({ isConfirmed(at: $0, since: inquiry.askedAt) })
             {
@@ -47,9 +52,10 @@ extension OutageRound {
             }
             guard item.details.isBehind, let parent = targetSet.dependencies.parent(of: item.position) else { continue }
             let from: UInt64 = targetSet.rows[parent].since.milliseconds &+ Self.independenceMilliseconds
-            if from < item.details.verdictAt.milliseconds, hasWorked(at: item.position, from: from, until: item.details.verdictAt) {
-                independent.append(id)
-            }
+            guard from < item.details.verdictAt.milliseconds else { continue }
+            if weighed.last != id { weighed.append(id) }
+            if hasWorked(at: item.position, from: from, until: item.details.verdictAt) { independent.append(id) }
         }
+        return weighed
     }
 }

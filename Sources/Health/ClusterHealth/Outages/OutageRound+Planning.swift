@@ -12,17 +12,35 @@ extension OutageRound {
     /// - Complexity: O(open outages × reports × log targets)
     public init(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
         self.init(holds: holds)
+        examine(nil, after: view, reports: reports, at: time)
+    }
+
+    /// Adds what the reports say about open outages.
+    ///
+    /// - Parameter chosen: the targets to examine, ascending. Nil for all.
+    /// - Returns: the targets whose result depends on the time, or on more than the reports' `outline`, ascending.
+    @discardableResult
+    mutating func examine(_ chosen: [TargetID]?, after view: ClusterHealthView, reports: [TargetReport], at time: ClusterTime) -> [TargetID]
+    {
         masksPages = view.member(below: FeatureLevel.presentNames) == nil
-        guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return }
+        guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return [] }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }
-        weigh(ready, after: view, all: all, at: time)
+        let items: [OpenOutages.Item]? = chosen?.compactMap { id in
+            ledger.details(of: id).flatMap { details in
+                view.targetSet.position(of: id).map { OpenOutages.Item(position: $0, details: details) }
+            }
+        }
+        let weighed: [TargetID] = weigh(ready, for: items ?? OpenOutages(undecided: view).targets, after: view, all: all, at: time)
+        var recovering: [TargetID] = []
+        let open: [Int] = chosen?.compactMap { ledger.tracks.position(of: UInt64($0.rawValue), by: \.id) } ?? ledger.open
         let now: Int64 = ledger.timeline.now + Int64(clamping: time.millisecondsSince(view.clusterTime ?? time)).packable
-        for index in ledger.open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
+        for index in open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
             let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
             guard let details = ledger.tracks[index].details, let position = view.targetSet.position(of: id) else { continue }
             let set: ProberSet = view.targetSet.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
             guard let observation = Observation(of: id, details, in: ready, set) else { continue }
+            if case .responds = observation { recovering.append(id) }
             let isNews: Bool =
                 switch observation {
                 case .fails(let reason): details.isUnconfirmed || details.respondsAgain || reason != details.lastReason
@@ -31,6 +49,7 @@ extension OutageRound {
                 }
             if isNews { notes.append(Note(id, observation)) }
         }
+        return weighed.merging(recovering)
     }
 }
 

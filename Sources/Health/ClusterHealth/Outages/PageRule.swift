@@ -127,11 +127,11 @@ struct PageRule {
     ///
     /// A wait for probes of the ancestors is assumed to last until its timeout. If it ends earlier, a new probe of the target is requested
     /// anyway.
-    func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation) -> Bool {
+    func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation, _ deadlines: inout Deadlines) -> Bool {
         let hold: UInt64 = hold(of: outage, situation)
         let forParent: UInt64 = outage.isBehind ? hold + Self.parentMilliseconds : hold
         let forAncestors: UInt64 = outage.inquiry?.subject == .ancestors ? inquiryTimeout(of: outage, hold: hold) : hold
-        return time.millisecondsSince(outage.heldSince) >= max(forParent, forAncestors)
+        return !deadlines.isWithin(max(forParent, forAncestors), of: outage.heldSince)
     }
 
     private func configuredHold(_ situation: Situation) -> UInt64 { UInt64(situation.ownHoldMilliseconds ?? holds.usualMilliseconds) }

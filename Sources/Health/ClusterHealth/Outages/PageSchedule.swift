@@ -99,6 +99,9 @@ struct Deadlines {
         return true
     }
 
+    /// Whether all comparisons have the same results at `later`.
+    func lasts(until later: ClusterTime) -> Bool { later >= time && later.milliseconds < next }
+
     /// Notes that the result can change at any time.
     mutating func expire() { next = 0 }
 }

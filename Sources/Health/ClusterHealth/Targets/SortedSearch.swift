@@ -25,4 +25,18 @@ extension Array where Element: Comparable {
     ///
     /// - Complexity: O(log n)
     @inlinable public func position(of element: Element) -> Int? { position(of: element) { $0 } }
+
+    /// The elements of two strictly ascending arrays, ascending and each once.
+    func merging(_ other: [Element]) -> [Element] {
+        var all: [Element] = []
+        var next: Int = 0
+        for element in self {
+            while next < other.count, other[next] <= element {
+                if other[next] < element { all.append(other[next]) }
+                next += 1
+            }
+            all.append(element)
+        }
+        return all + other[next...]
+    }
 }

@@ -4,9 +4,6 @@
 public struct ProberReach: Equatable, Sendable {
     private(set) var reached = 0
     private(set) var missed = 0
-    /// How long ago any of the missed targets last responded, in tenths of a second. If the prober has lost its uplink, this is how long
-    /// ago the uplink failed.
-    private(set) var silenceTenths = UInt32.max
     /// Whether the prober skips some of the set's targets, because it has not learnt yet that it is one of their probers.
     private(set) var skipsSome: Bool = false
 
@@ -20,13 +17,22 @@ public struct ProberReach: Equatable, Sendable {
             let exception = report.exception(for: rows[position].id, from: &next)
             skipsSome = skipsSome || report.skips(rows[position].id, from: &next)
             if exception?.stage == .unprobed { continue }
-            if let exception, !exception.problem.isResponse {
-                missed += 1
-                silenceTenths = min(silenceTenths, exception.silenceTenths)
-            } else {
-                reached += 1
-            }
+            if exception?.isMiss == true { missed += 1 } else { reached += 1 }
         }
+    }
+
+    /// How long ago any of the missed targets last responded, in tenths of a second. If the prober has lost its uplink, this is how long
+    /// ago the uplink failed.
+    ///
+    /// - Complexity: O(targets)
+    static func silenceTenths(in report: TargetReport, of rows: [TargetRow], at positions: [Int]) -> UInt32 {
+        var next = TargetReport.Cursor()
+        var shortest: UInt32 = .max
+        for position in positions where rows[position].id <= report.knownThrough {
+            guard let exception = report.exception(for: rows[position].id, from: &next), exception.isMiss else { continue }
+            shortest = min(shortest, exception.silenceTenths)
+        }
+        return shortest
     }
 
     /// The reach that a prober would have if it agreed with the view. It is assumed for a prober that has not reported results yet.
@@ -43,4 +49,8 @@ public struct ProberReach: Equatable, Sendable {
     /// Whether this prober reaches clearly more targets than `other`. Without the margin, a prober just above the threshold of `isIsolated`
     /// would overrule a prober just below it.
     func isClearlyMore(than other: ProberReach) -> Bool { !isIsolated && reached >= 2 * other.reached + 2 }
+}
+
+extension TargetException {
+    fileprivate var isMiss: Bool { stage != .unprobed && !problem.isResponse }
 }

@@ -3,12 +3,15 @@ public import RaftCore
 /// Runs on the leader. It keeps each prober's latest report, and decides what the next round says about targets.
 ///
 /// Each new leader creates its own planner. The planner examines the targets only when a report has arrived, the target set has changed or
-/// a wait has ended, so other inputs cost nothing.
+/// a wait has ended, so other inputs cost nothing. Even then it skips the targets that a `ReportSurvey` has found settled.
 public struct TargetVerdictPlanner: Equatable, Sendable {
     public let timing: TargetSetTiming
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
     private var setStates: [SetState] = []
+    private var surveys: [ReportSurvey] = []
+    /// Only the test that compares this planner with a full pass turns this off.
+    var skipsSettled: Bool = true
     /// When the targets were last judged, by this leader or by the previous leader.
     private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
@@ -44,7 +47,10 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
     /// So judging is delayed by 50 ms for each 2,000 failing targets in the report (`TargetReport.exceptions`), and one pass handles all
     /// reports that have arrived meanwhile.
     public mutating func received(_ report: TargetReport, at instant: MonotonicInstant) {
-        reports[report.observer] = ProberPanel.Arrival(report: report, at: instant)
+        var outline: TargetReport = report.outline
+        // Keep the former outline if it is equal, because arrays that share their storage compare in constant time.
+        if let former = reports[report.observer]?.outline, former == outline { outline = former }
+        reports[report.observer] = ProberPanel.Arrival(report: report, outline: outline, at: instant)
         lookAgain = min(lookAgain, instant + timing.second / 20 * (report.exceptions.count / 2_000))
     }
 
@@ -70,6 +76,11 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         }
     }
 
+    /// The `outline` of each fresh report.
+    public func outlines(at now: MonotonicInstant) -> [TargetReport] {
+        reports.values.filter { now < $0.at + timing.reportFreshness }.map(\.outline)
+    }
+
     /// The verdicts and warnings for the next round, or nil if there are none.
     ///
     /// - Parameters:
@@ -85,18 +96,18 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
         // Look again when the oldest report goes stale, because the remaining reports may then lead to other verdicts.
         if let oldest = fresh.map(\.value.at).min() { lookAgain = oldest + timing.reportFreshness }
-        let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, targetSet)
-        let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
         let sets: [(set: ProberSet, positions: [Int])] = targetSet.proberSets(in: view.membership)
+        let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, targetSet, sets)
+        let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
         setStates = sets.map { set, _ in
             setStates.first { $0.set.isSame(as: set) } ?? SetState(set: set, panel: ProberPanel(timing: timing, lastView: lastView))
         }
         var votingSets: [TargetVerdictRule.VotingSet] = []
         for (number, (set, positions)) in sets.enumerated() {
             let all: ProberPanel? = number > 0 && sets[0].set.isAll ? setStates[0].panel : nil
-            let probers =
-                hasMajority ? setStates[number].panel.voting(heard, of: set.voters, targetSet.rows, positions, beside: all, at: now) : []
-            votingSets.append(TargetVerdictRule.VotingSet(set: set, positions: positions, probers: probers))
+            let probers = hasMajority ? setStates[number].panel.voting(heard, of: set, targetSet.rows, positions, beside: all, at: now) : []
+            let unsettled: [Int] = skipsSettled && !probers.isEmpty ? probers.reduce([]) { $0.merging($1.unsettled) } : positions
+            votingSets.append(TargetVerdictRule.VotingSet(set: set, positions: positions, probers: probers, unsettled: unsettled))
         }
         var round: TargetSetRound = verdicts(targetSet, votingSets, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
         if hasMajority {
@@ -108,16 +119,17 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         return round == TargetSetRound() ? nil : round
     }
 
-    private func heard(_ fresh: [ProberPanel.Arrival], of voters: [NodeID], _ targetSet: TargetSet) -> [ProberPanel.Heard] {
+    private mutating func heard(
+        _ fresh: [ProberPanel.Arrival], of voters: [NodeID], _ targetSet: TargetSet, _ sets: [(set: ProberSet, positions: [Int])]
+    ) -> [ProberPanel.Heard] {
         var heard: [ProberPanel.Heard] = []
         for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
             guard let arrival = fresh.first(where: { $0.report.observer == voter }) else { continue }
-            let known = heard.first { $0.classes != nil && $0.arrival.report.timing == arrival.report.timing }?.classes
-            let classes: TimingClasses? =
-                arrival.report.exceptions.isEmpty
-                ? nil : known ?? TimingClasses(targetSet.targets, of: arrival.report.timing, defaults: timing)
-            heard.append(ProberPanel.Heard(arrival: arrival, bit: 1 << UInt8(position), classes: classes))
+            let known: [ReportSurvey] = surveys + heard.map(\.survey)
+            let survey: ReportSurvey = ReportSurvey.of(arrival.outline, targetSet, sets: sets, timing: timing, known: known)
+            heard.append(ProberPanel.Heard(arrival: arrival, bit: 1 << UInt8(position), survey: survey))
         }
+        surveys = skipsSettled ? heard.map(\.survey) : []
         return heard
     }
 

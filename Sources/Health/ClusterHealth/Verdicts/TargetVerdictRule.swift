@@ -38,6 +38,8 @@ enum TargetVerdictRule {
         let positions: [Int]
         /// The probers that vote, each with its report.
         let probers: [VotingProber]
+        /// Those of `positions` about which there can be something to decide. See `ReportSurvey`.
+        let unsettled: [Int]
 
         var needed: Int { self.set.needed(voting: probers.count) }
         var fit: UInt8 { probers.reduce(0) { $0 | $1.bit } }
@@ -82,7 +84,7 @@ enum TargetVerdictRule {
     /// Judges the targets of all `votingSets` in one pass, because targets of different prober sets may die together too.
     ///
     /// - Parameter votingSets: only those that have enough probers for a verdict.
-    /// - Complexity: O(targets × probers)
+    /// - Complexity: O(unsettled targets × probers)
     static func judge(_ targetSet: TargetSet, votingSets: [VotingSet], timing: TargetSetTiming) -> Judgement {
         var judgement = Judgement()
         var cohorts: [Cohort] = []
@@ -111,7 +113,7 @@ enum TargetVerdictRule {
         func verdict(_ target: TargetID, _ problem: TargetProblem?, by probers: UInt8) -> TargetVerdict {
             TargetVerdict(target: target, problem: problem, probers: probers, abstaining: abstaining)
         }
-        for position in votingSet.positions {
+        for position in votingSet.unsettled {
             let row = targetSet.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, probers, &cursors, noResult: noResult)
             if evidence.withoutResult != 0 { judgement.count(row.id, withoutResult: evidence.withoutResult, in: votingSet) }
@@ -167,6 +169,8 @@ enum TargetVerdictRule {
         let ageTenths: UInt32
         /// The targets' timing for this prober. Nil if the prober reaches all targets.
         let classes: TimingClasses?
+        /// The positions of the set's targets that are not settled for this prober, ascending.
+        let unsettled: [Int]
         let witnessCycle: UInt32
         /// How long ago the prober last reached almost nothing, or almost none of its most frequently probed targets.
         let sinceIsolationTenths: UInt32

@@ -2,7 +2,7 @@ import RaftCore
 
 /// Groups a target set's targets into classes by the intervals and timeouts that one prober uses for them. For each class, `Limits` says
 /// how long the leader may delay a verdict.
-struct TimingClasses {
+struct TimingClasses: Equatable, Sendable {
     /// The limits of each class, sorted by `Limits.cycle`.
     let limits: [Limits]
     /// For each row of the target set, the index of its target's class in `limits`.
@@ -10,7 +10,7 @@ struct TimingClasses {
 
     /// The waits for one class, in tenths of a second. A target's "silence" is the time since its last response. That response came one
     /// interval before the first failed probe.
-    struct Limits: Comparable {
+    struct Limits: Comparable, Sendable {
         /// If a prober loses its uplink, a probe of every target in the class fails within this time.
         let cycle: UInt32
         let interval: UInt32

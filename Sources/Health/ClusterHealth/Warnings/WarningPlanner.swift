@@ -40,7 +40,7 @@ struct WarningPlanner: Equatable, Sendable {
     ///   - reports: all fresh reports.
     ///   - votingSets: every prober set, with the reports that `ProberPanel` lets vote.
     ///   - down: the voters whose nodes are down.
-    /// - Complexity: O(targets × probers), at most once a second.
+    /// - Complexity: O(unsettled targets × probers), at most once a second.
     mutating func plan(
         _ targetSet: TargetSet, reports: [TargetReport], votingSets: [TargetVerdictRule.VotingSet], voters: [NodeID], down: [NodeID],
         time: ClusterTime, at now: MonotonicInstant
@@ -96,7 +96,7 @@ struct WarningPlanner: Equatable, Sendable {
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
         var items: [ClusterWarnings.Item] = []
-        for row in votingSet.positions.lazy.map({ targetSet.rows[$0] }) {
+        for row in votingSet.unsettled.lazy.map({ targetSet.rows[$0] }) {
             var raisedByAny: TargetWarnings = []
             for position in voting.indices {
                 opinions[position] = voting[position].opinion(of: row.id, from: &cursors[position])
