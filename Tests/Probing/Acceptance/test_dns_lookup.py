@@ -54,6 +54,7 @@ def probe(binary, network, name, timeout="60s", **labels):
       for name in ["a.example,b.example", "b.example,", "b.example;", "https://b.example", "b..example", "☃.example"]),
     ("shop.example", {"type": "TXT", "answer": "v=spf1"}, 1, "down: record mismatch"),
     ("shop.example", {"type": "TXT", "answer": "V=SPF1 -ALL"}, 1, "down: record mismatch"),
+    ("shop.example", {"type": "PTR", "answer": "a,b:c._ipp._tcp.example"}, 1, "down: no record"),
     ("notes.example", {}, 1, "notes.example has no A record"),
     ("alias.example", {"type": "MX"}, 1, "down: no record"),
     ("gone.example", {}, 1, "down: rcode NXDOMAIN"),
