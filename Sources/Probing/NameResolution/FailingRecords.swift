@@ -24,12 +24,21 @@ struct FailingRecords {
 
     private struct Entry {
         let question: RecordQuestion
+        let since: Int64
         var failedAt: Int64
         var isBroken: Bool = false
     }
 
     /// A question that has not failed for this long belongs to no target any more.
     private static let longestPause: Int64 = 2 * 86_400 * MonotonicClock.second
+
+    /// A broken zone is known sooner than this, so a question that has no result for so long points to the resolver.
+    private static let longestDoubt: Int64 = 240 * MonotonicClock.second
+
+    /// Whether a question that is still asked has been without a result for minutes.
+    func isResolverFailing(at now: Int64) -> Bool {
+        entries.values.contains { !$0.isBroken && $0.failedAt - $0.since >= Self.longestDoubt && now - $0.failedAt < NameCache.recentUse }
+    }
 
     /// For each failing name, the type that a check must ask for. The name's addresses may still be in the resolver's cache.
     var witnessTypes: [String: RecordType] {
@@ -48,7 +57,7 @@ struct FailingRecords {
             return false
         }
         guard entries[key.host] != nil || entries.count < NameCache.maximumNames else { return false }
-        var entry: Entry = entries[key.host] ?? Entry(question: question, failedAt: now)
+        var entry: Entry = entries[key.host] ?? Entry(question: question, since: now, failedAt: now)
         entry.failedAt = now
         if !entry.isBroken {
             let report: FailingNames.Report = FailingNames.Report(name: question.name, reply: reply, validUntil: nil, renewedAt: nil)

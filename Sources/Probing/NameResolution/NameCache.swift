@@ -12,7 +12,7 @@ struct NameCache {
     private var searches: SearchBudget = SearchBudget()
 
     static let maximumNames = 48_000
-    private static let recentUse = 300 * MonotonicClock.second
+    static let recentUse = 300 * MonotonicClock.second
 
     /// Reads a host's entry for a probe, and creates the entry if the host is new.
     ///

@@ -23,7 +23,12 @@ public final class Resolver: Sendable {
 
     public init(_ settings: ResolverSettings = ResolverSettings()) { self.settings = settings }
 
-    public var health: ResolverHealth { cache.withLock { $0.health(at: MonotonicClock.now) } }
+    public var health: ResolverHealth {
+        let now: Int64 = MonotonicClock.now
+        var health: ResolverHealth = cache.withLock { $0.health(at: now) }
+        health.isFailing = health.isFailing || records.withLock { $0.isResolverFailing(at: now) }
+        return health
+    }
 
     /// Returns the cached result for a host, or nil if the probe must wait for `later`. Starts a lookup if one is due.
     ///

@@ -20,6 +20,8 @@ private final class Lookups: NameQueries {
         completion(name.hasPrefix("quorum-") ? control : zone)
     }
 
+    var isResolverFailing: Bool { records.isResolverFailing(at: second * 1_000_000_000) }
+
     func schedule(after delay: Int64, _ body: @escaping () -> Void) {}
 
     /// Returns how many probes have blamed the zone.
@@ -46,7 +48,7 @@ private final class Lookups: NameQueries {
         let lookups = Lookups(interval: interval)
         #expect(lookups.pass(seconds: 115) == 0)
         _ = lookups.pass(seconds: 785)
-        #expect(lookups.pass(seconds: 1) == 50 && lookups.controlQueries <= 6)
+        #expect(lookups.pass(seconds: 1) == 50 && lookups.controlQueries <= 6 && !lookups.isResolverFailing)
         lookups.zone = .noData
         #expect(lookups.pass(seconds: interval) == 0)
         lookups.zone = .serverFailure
@@ -56,7 +58,7 @@ private final class Lookups: NameQueries {
     @Test func aLostUplinkAndItsAftermathBlameNoZone() {
         let lookups = Lookups()
         lookups.control = .serverFailure
-        #expect(lookups.pass(seconds: 600) == 0 && lookups.controlQueries == 20)
+        #expect(lookups.pass(seconds: 600) == 0 && lookups.controlQueries == 20 && lookups.isResolverFailing)
         lookups.control = .noName
         #expect(lookups.pass(seconds: 900) == 0)
         #expect(lookups.pass(seconds: 120) > 0)
