@@ -17,7 +17,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from loaded_node import ALL, LoadedNode, make_list
-from programs import Prometheus, cpu_seconds, eventually, fetch
+from programs import Prometheus, cpu_seconds, eventually, fetch, free_addresses
 
 
 def command_cpu(directory, *command):
@@ -103,9 +103,12 @@ def targets(node):
         return 1e9 * (spent - idle * seconds / idle_seconds) / size
 
     own = cost(node.cluster.running["a"].pid, f"http://{node.cluster.web['a']}/api/v1/targets?{ALL}")
+    # Prometheus should only list the targets. So nothing listens at the exporter's address, and no label shortens the job's interval.
+    daily = node.directory / "daily.json"
+    daily.write_text(json.dumps([group | {"labels": group["labels"] | {"__scrape_interval__": "1d"}} for group in node.groups]))
     with ExitStack() as stack:
         (node.directory / "prometheus").mkdir()
-        prometheus = Prometheus(stack, node.directory / "prometheus", blackbox_job(node.directory / "list.json", node.cluster.web["a"]))
+        prometheus = Prometheus(stack, node.directory / "prometheus", blackbox_job(daily, free_addresses(1)[0]))
 
         def has_all():
             assert len(json.loads(fetch(f"{prometheus.url}/api/v1/targets"))["data"]["activeTargets"]) == node.count
