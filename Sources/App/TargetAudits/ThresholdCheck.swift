@@ -34,7 +34,7 @@ package struct ThresholdCheck: Sendable {
 
     private func cause(for target: Target, _ modules: ModuleSet) -> String? {
         let label: String = WarningSetting.slowAbove.rawValue
-        let hasLabel: Bool = target.labels.contains { $0.name == label && WarningSetting.slowAbove.accepts($0.value) }
+        let hasLabel: Bool = target.labels.contains { $0.isSetting && $0.name == label && WarningSetting.slowAbove.accepts($0.value) }
         guard let usual = WarningThresholds().slowAbove, let slow = thresholds.overridden(by: target.labels).slowAbove,
             hasLabel || slow > usual, case .success(let module) = modules.module(for: target)
         else { return nil }

@@ -201,7 +201,7 @@ extension YAMLReader {
             let scalar = unsafe event.data.scalar
             let text = unsafe String(decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
             let isPlain = unsafe scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nil
-            let isNothing = isPlain && ["", "~", "null", "Null", "NULL"].contains(text)
+            let isNothing = isPlain && text.utf8.count <= "null".utf8.count && ["", "~", "null", "Null", "NULL"].contains(text)
             let anchor: String? = unsafe Self.text(scalar.anchor)
             switch unsafe Self.text(scalar.tag) {
             case nil, "tag:yaml.org,2002:str": return .text(isNothing ? nil : text, anchor: anchor, place, .plain)

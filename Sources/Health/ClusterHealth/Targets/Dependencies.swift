@@ -87,7 +87,9 @@ public struct Dependencies: Equatable, Sendable {
 
 extension Target {
     /// The name in the target's label `quorum_depends_on`. Nil if the label is missing or empty, or names the target itself.
-    public var parentName: String? { labels.first { $0.name == Dependencies.label && !$0.value.isEmpty && $0.value != name }?.value }
+    public var parentName: String? {
+        labels.first { $0.isSetting && $0.name == Dependencies.label && !$0.value.isEmpty && $0.value != name }?.value
+    }
 
     /// Whether this target is imported, and its `text` masks a secret that version 2.0 leaves in `other`.
     ///

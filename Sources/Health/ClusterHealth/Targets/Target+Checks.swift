@@ -73,7 +73,12 @@ extension Target.Check {
 }
 
 extension Target.Label {
-    public var check: Target.Check? { isSetting ? Target.Check(rawValue: name) : nil }
+    public var check: Target.Check? {
+        guard isSetting else { return nil }
+        // Each pass over a list asks this, and `init(rawValue:)` would compare the bytes of all names.
+        let length: Int = name.utf8.count
+        return Target.Check.allCases.first { $0.rawValue.utf8.count == length && $0.rawValue == name }
+    }
 }
 
 extension TargetSet {

@@ -52,7 +52,7 @@ public struct Target: Equatable, Sendable {
         public var value: String
 
         /// Whether the label configures the target, as `quorum_title` does. Such a label is not used to group targets.
-        public var isSetting: Bool { name.hasPrefix("quorum_") }
+        public var isSetting: Bool { name.utf8.first == UInt8(ascii: "q") && name.hasPrefix("quorum_") }
 
         public init(name: String, value: String) {
             self.name = name
