@@ -29,14 +29,14 @@ struct GroupProbe {
     /// Reads the module, its parameters and the probe's timing from a group's labels.
     ///
     /// - Parameter texts: the group's labels. The label `module` is removed if it is not to be published.
-    init(_ texts: inout [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
+    init(_ texts: inout LabelTexts, _ context: ListContext, notes: inout FileNotes) {
         readModule(&texts, context, &notes)
         if usesModuleFile { readParameters(texts, &notes) } else { readURLParts(texts, &notes) }
         intervalMilliseconds = Self.milliseconds(Self.timingLabels[0], from: TargetSetTiming.range.lowerBound, texts, &notes)
         timeoutMilliseconds = Self.milliseconds(Self.timingLabels[1], from: .milliseconds(10), texts, &notes)
-        for (name, label) in texts.lazy.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
-            guard !Self.timingLabels.contains(name) else { continue }
-            notes.ignore(label.place, "the label \(name.quoted) has no effect; known are \(Self.timingLabels.joined(separator: ", "))")
+        for label in texts.hidden where label.name.hasPrefix("__watch") && !Self.timingLabels.contains(label.name) {
+            let known: String = Self.timingLabels.joined(separator: ", ")
+            notes.ignore(label.place, "the label \(label.name.quoted) has no effect; known are \(known)")
         }
     }
 
@@ -55,7 +55,7 @@ struct GroupProbe {
         return target
     }
 
-    private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
+    private mutating func readModule(_ texts: inout LabelTexts, _ context: ListContext, _ notes: inout FileNotes) {
         // With `__param_target` or `__param_hostname`, take the module from the module file, if there is one. A built-in probe cannot use
         // these labels.
         let needsFile: Bool = context.modules.hasFile && (texts["__param_target"] != nil || texts["__param_hostname"] != nil)
@@ -71,7 +71,7 @@ struct GroupProbe {
         }
         if let label {
             let isPublished: Bool = Self.isPublished(label.text)
-            if !isPublished { texts["module"] = nil }
+            if !isPublished { texts.remove("module") }
             if select(label.text, modules) { return }
             // If the file has a default module, the label can be an ordinary one.
             guard isPublished, context.defaultModule != nil else { return notes.refuse(label.place, Self.unknown("module", label.text)) }
@@ -112,7 +112,7 @@ struct GroupProbe {
         return true
     }
 
-    private mutating func readParameters(_ texts: [String: LabelText], _ notes: inout FileNotes) {
+    private mutating func readParameters(_ texts: LabelTexts, _ notes: inout FileNotes) {
         replacement = texts["__param_target"]?.text
         hostname = texts["__param_hostname"]?.text ?? ""
         for (name, usual) in [("__scheme__", "http"), ("__metrics_path__", "/probe")] {
@@ -122,7 +122,7 @@ struct GroupProbe {
         }
     }
 
-    private mutating func readURLParts(_ texts: [String: LabelText], _ notes: inout FileNotes) {
+    private mutating func readURLParts(_ texts: LabelTexts, _ notes: inout FileNotes) {
         if let label = texts["__scheme__"] {
             scheme = label.text.lowercased()
             if scheme != "http", scheme != "https" {
@@ -143,8 +143,7 @@ struct GroupProbe {
     }
 
     /// The duration in the label `name`; 0 if the label is missing.
-    private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32
-    {
+    private static func milliseconds(_ name: String, from least: Duration, _ texts: LabelTexts, _ notes: inout FileNotes) -> UInt32 {
         guard let label = texts[name] else { return 0 }
         let most = TargetSetTiming.range.upperBound
         guard let duration = DurationText.parse(label.text), (least...most).contains(duration) else {

@@ -18,12 +18,12 @@ struct GroupSettings {
         self.init(texts: Self.texts(entries, &notes), context, notes: &notes)
     }
 
-    init(texts written: [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
-        var texts: [String: LabelText] = written
+    init(texts written: [LabelText], _ context: ListContext, notes: inout FileNotes) {
+        var texts: LabelTexts = LabelTexts(written)
         probe = GroupProbe(&texts, context, notes: &notes)
-        member = texts.removeValue(forKey: "member")?.text
-        if texts[WatchFiles.exampleLabel]?.text == "true" { isExample = texts.removeValue(forKey: WatchFiles.exampleLabel) != nil }
-        readLabels(texts, &notes)
+        member = texts.remove("member")?.text
+        if texts[WatchFiles.exampleLabel]?.text == "true" { isExample = texts.remove(WatchFiles.exampleLabel) != nil }
+        readLabels(texts.visible, &notes)
     }
 
     /// The target for an entry under `targets`.
@@ -40,10 +40,11 @@ struct GroupSettings {
         return target
     }
 
-    /// Returns the labels' values by name. A label with an empty value counts as absent, as in Prometheus.
-    private static func texts(_ entries: [DocumentEntry], _ notes: inout FileNotes) -> [String: LabelText] {
+    /// Returns the labels that have a usable value, which may be empty.
+    private static func texts(_ entries: [DocumentEntry], _ notes: inout FileNotes) -> [LabelText] {
         warnOfCommas(in: entries, &notes)
-        var texts: [String: LabelText] = Dictionary(minimumCapacity: entries.count)
+        var texts: [LabelText] = []
+        texts.reserveCapacity(entries.count)
         for entry in entries {
             let check: Target.Check? = Target.Label(name: entry.key, value: "").check
             switch entry.value.content {
@@ -52,8 +53,8 @@ struct GroupSettings {
             case .nothing where check != nil:
                 notes.refuse(
                     entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
-            case .text(let text) where !text.isEmpty: texts[entry.key] = LabelText(text: text, place: entry.place)
-            case .text, .nothing: texts[entry.key] = nil
+            case .text(let text): texts.append(LabelText(name: entry.key, text: text, place: entry.place))
+            case .nothing: texts.append(LabelText(name: entry.key, text: "", place: entry.place))
             case .list, .map:
                 let joined: String = entry.value.elements.compactMap(\.text).joined(separator: ",")
                 let example: String = joined.isEmpty || ![nil, .status].contains(check) ? "" : ", as in \(joined.quoted)"
@@ -92,18 +93,18 @@ struct GroupSettings {
         }
     }
 
-    private mutating func readLabels(_ texts: [String: LabelText], _ notes: inout FileNotes) {
-        var kept: [(key: String, value: LabelText)] = Array(texts)
-        kept.removeAll { $0.key.hasPrefix("__") }
-        kept.sort { $0.key < $1.key }
+    private mutating func readLabels(_ kept: [LabelText], _ notes: inout FileNotes) {
         labels.reserveCapacity(kept.count)
-        if kept.count > PublishedLabels.maximumCount, let place = kept.first?.value.place {
+        if kept.count > PublishedLabels.maximumCount, let place = kept.first?.place {
             notes.refuse(place, "the group has \(kept.count) labels; allowed: at most \(PublishedLabels.maximumCount)")
             return
         }
-        let names: [String] = PublishedLabels.names(for: kept.map(\.key))
-        for ((written, value), name) in zip(kept, names) {
-            let longestValue: Int = PublishedLabels.longestValue(of: name)
+        let names: [String] = PublishedLabels.names(for: kept.map(\.name))
+        var isRenamed: Bool = false
+        for (value, name) in zip(kept, names) {
+            let written: String = value.name
+            let label: Target.Label = Target.Label(name: name, value: value.text)
+            let longestValue: Int = PublishedLabels.longestValue(of: label)
             guard name.utf8.count <= PublishedLabels.maximumNameBytes, value.text.utf8.count <= longestValue else {
                 notes.refuse(
                     value.place,
@@ -111,13 +112,13 @@ struct GroupSettings {
                         + "metrics, \(longestValue) for the value")
                 continue
             }
+            if name != written { isRenamed = true }
             if name != written, Target.Label.plainName(written) != written {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
-            let label: Target.Label = Target.Label(name: name, value: value.text)
             labels.append(label)
             guard SettingLabel.mayConcern(label) else { continue }
-            let all: [Target.Label] = zip(names, kept).map { Target.Label(name: $0, value: $1.value.text) }
+            var all: [Target.Label] { zip(names, kept).map { Target.Label(name: $0, value: $1.text) } }
             if let error = SettingLabel.error(in: label, among: all, patterns: notes.patterns) {
                 notes.refuse(value.place, error)
             } else if let complaint = SettingLabel.complaint(about: label) {
@@ -125,14 +126,8 @@ struct GroupSettings {
             }
             if let advice = SettingLabel.advice(about: label) { notes.warn(value.place, advice) }
         }
-        labels.sort { $0.name < $1.name }
+        if isRenamed { labels.sort { $0.name < $1.name } }
     }
-}
-
-/// A label's value, and where it is written.
-struct LabelText {
-    let text: String
-    let place: TextPlace
 }
 
 extension DocumentEntry {

@@ -7,8 +7,8 @@ public enum PublishedLabels {
     public static let maximumValueBytes = 1_024
 
     /// The longest value of a label in a target file.
-    static func longestValue(of name: String) -> Int {
-        Target.Check(rawValue: name)?.level == FeatureLevel.requests ? Target.Check.maximumBytes : maximumValueBytes
+    static func longestValue(of label: Target.Label) -> Int {
+        label.check?.level == FeatureLevel.requests ? Target.Check.maximumBytes : maximumValueBytes
     }
 
     /// The names that the labels have in the metrics, in the order of `written`.

@@ -36,9 +36,11 @@ public enum SettingLabel {
     /// - Parameters:
     ///   - all: the target's labels, because the type of its DNS records decides which answers are valid.
     ///   - patterns: the budget of the whole list.
-    public static func error(in label: Target.Label, among all: [Target.Label], patterns: PatternBudget = PatternBudget()) -> String? {
+    public static func error(
+        in label: Target.Label, among all: @autoclosure () -> [Target.Label], patterns: PatternBudget = PatternBudget()
+    ) -> String? {
         guard let check = label.check else { return unknownSetting(label) ?? invalidBounds(label) }
-        let context: [Target.Label] = check == .dnsAnswer ? all.filter { $0.check == .dnsType } : []
+        let context: [Target.Label] = check == .dnsAnswer ? all().filter { $0.check == .dnsType } : []
         // A wrong type has its own error.
         guard TargetChecks(context).errors.isEmpty else { return nil }
         return TargetChecks(context + [label], patterns: patterns).errors.first
@@ -90,7 +92,7 @@ public enum SettingLabel {
     }
 
     private static func unknownSetting(_ label: Target.Label) -> String? {
-        guard mayConcern(label), !names.contains(label.name) else { return nil }
+        guard mayConcern(label), names.position(of: label.name) == nil else { return nil }
         let hint: String? = meant(by: label).map { "did you mean \($0)?" }
         guard label.isSetting || hint != nil else { return nil }
         return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")

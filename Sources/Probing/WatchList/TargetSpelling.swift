@@ -120,8 +120,7 @@ struct TargetSpelling {
     /// The target that this spelling gives when it is read; nil if a file with this spelling would be refused.
     private func read(_ context: ListContext) -> Target? {
         var notes: FileNotes = FileNotes(path: "")
-        var texts: [String: LabelText] = Dictionary(minimumCapacity: labels.count)
-        for label in labels { texts[label.name] = label.value.isEmpty ? nil : LabelText(text: label.value, place: .start) }
+        let texts: [LabelText] = labels.map { LabelText(name: $0.name, text: $0.value, place: .start) }
         let settings: GroupSettings = GroupSettings(texts: texts, context, notes: &notes)
         guard notes.errors.isEmpty, case .success(let target) = Result(catching: { try settings.target(text) }) else { return nil }
         return target

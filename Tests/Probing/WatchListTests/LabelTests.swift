@@ -18,6 +18,13 @@ import Testing
         #expect(try read(json, as: "a.json").labels == ["b=true", "c=12", "e=1.50", "g=ü😀\""])
     }
 
+    @Test func theLastValueOfARepeatedLabelCounts() throws {
+        let labels = #""c": "1", "__scheme__": "ftp", "a": "1", "b": "", "c": "2", "a": "", "b": "2", "__scheme__": "https""#
+        let reading = try read(#"[{"targets": ["a"], "labels": {"module": "http", \#(labels)}}]"#, as: "a.json")
+        #expect(reading.labels == ["b=2", "c=2"])
+        #expect(reading.addresses == ["https://a/"])
+    }
+
     @Test func labelsForPrometheusItselfAreNotPassedOn() throws {
         #expect(try read("- targets: [a]\n  labels: {__meta_zone: z, __x: y, _z: 1, a: b}").labels == ["_z=1", "a=b"])
     }
