@@ -7,7 +7,10 @@ struct ListMerger {
     private var warnings = NoteLines()
     private var guesses = NoteLines()
     private var errors = NoteLines()
-    private var known: [String: ListedTarget] = [:]
+    /// The targets so far. Their names are unique.
+    private var known: [ListedTarget] = []
+    /// The positions in `known`, by name.
+    private var positions: [String: Int] = [:]
     /// Targets that repeat an earlier target's address with another module. They get names such as `db1#icmp`, and are added last, so that
     /// a generated name never displaces a target that already has that name.
     private var further: [ListedTarget] = []
@@ -15,9 +18,13 @@ struct ListMerger {
     private var ofOtherOwners: [ListedTarget] = []
     private var modulePlaces: [String: Remark.Place] = [:]
     private var content: ContentDigest = ContentDigest()
+    private let isOnlyCheck: Bool
     private var templates: [String] = []
     private var examples: [String] = []
     private var entriesLeft = GroupReader.maximumEntries
+
+    /// - Parameter isOnlyCheck: as in `WatchFiles.read`.
+    init(isOnlyCheck: Bool) { self.isOnlyCheck = isOnlyCheck }
 
     /// Reports a path or pattern that matches no file. A missing path is an error and removes no targets, because an editor may be about to
     /// write the file again. So is a pattern that has had files, because their directory may be unmounted. Other patterns get a warning.
@@ -45,10 +52,13 @@ struct ListMerger {
         var notes = FileNotes(path: path)
         do throws(ListProblem) {
             let root: DocumentNode = try self.root(snapshot.text(of: path), path, &notes)
-            content.add(file: root, defaultModule: context.defaultModule)
+            if !isOnlyCheck { content.add(file: root, defaultModule: context.defaultModule) }
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
-            if known.isEmpty { known.reserveCapacity(reader.targets.count) }
+            if known.isEmpty {
+                known.reserveCapacity(reader.targets.count)
+                positions.reserveCapacity(reader.targets.count)
+            }
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
             if !reader.targets.isEmpty, reader.targets.allSatisfy(\.isExample) {
                 templates.append(path)
@@ -87,11 +97,7 @@ struct ListMerger {
     }
 
     private mutating func add(_ listed: ListedTarget, mayQualify: Bool) {
-        let name = listed.target.name
-        guard let former = known[name] else {
-            known[name] = listed
-            return
-        }
+        guard let former = entry(named: listed.target.name) else { return append(listed) }
         if mayQualify, listed.isAnotherProbe(of: former) {
             further.append(listed)
         } else if listed.written == former.written, listed.target.ownerSuffix != former.target.ownerSuffix {
@@ -99,6 +105,13 @@ struct ListMerger {
         } else {
             leaveOut(listed, for: former)
         }
+    }
+
+    private func entry(named name: String) -> ListedTarget? { positions[name].map { known[$0] } }
+
+    private mutating func append(_ listed: ListedTarget) {
+        positions[listed.target.name] = known.count
+        known.append(listed)
     }
 
     /// Reports what is lost because an entry has the name of an earlier one.
@@ -121,12 +134,12 @@ struct ListMerger {
         for var listed in ofOtherOwners {
             let shared: String = listed.target.name
             let own: String = shared + listed.target.ownerSuffix
-            if let first = known[shared] { owners.add(first.target, listedAs: shared) }
-            if let former = known[owners.target(covering: listed.target, listedAs: shared) ?? own] {
+            if let first = entry(named: shared) { owners.add(first.target, listedAs: shared) }
+            if let former = entry(named: owners.target(covering: listed.target, listedAs: shared) ?? own) {
                 leaveOut(listed, for: former)
             } else {
                 listed.target.name = own
-                known[own] = listed
+                append(listed)
                 owners.add(listed.target, listedAs: shared)
             }
         }
@@ -137,11 +150,11 @@ struct ListMerger {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
         }
-        let firstEntries: TargetList = TargetList(known.values.map(\.target))
+        let firstEntries: TargetList = TargetList(known.map(\.target))
         addTargetsOfOtherOwners()
-        let written: TargetList = known.count == firstEntries.targets.count ? firstEntries : TargetList(known.values.map(\.target))
+        let written: TargetList = known.count == firstEntries.targets.count ? firstEntries : TargetList(known.map(\.target))
         let list: TargetList = written.maskingSecrets() ?? written
-        let formerLists: [TargetList] = firstEntries.formerLists.filter { $0.digest != list.digest }
+        let formerLists: [TargetList] = isOnlyCheck ? [] : firstEntries.formerLists.filter { $0.digest != list.digest }
         let size: Int = list.size
         if known.count > TargetList.maximumTargets {
             errors.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
@@ -151,7 +164,7 @@ struct ListMerger {
                 "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
         }
         guard errors.isEmpty else { throw WatchListErrors(remarks: errors.remarks) }
-        let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
+        let locations: [String: Remark.Place] = positions.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues { known[$0].place }
         return LoadedTargets(
             list: list, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
             locations: locations, formerLists: formerLists, templates: templates, examples: examples.sorted(),

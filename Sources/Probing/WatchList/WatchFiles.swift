@@ -35,20 +35,24 @@ public struct WatchFiles: Equatable, Sendable {
 
     /// Reads all files.
     ///
-    /// - Parameter unusableChecks: a sentence for each check of a target that the target's module cannot apply. Each is an error.
+    /// - Parameters:
+    ///   - isOnlyCheck: whether the list will not be compared with an active or an earlier one. The result then lacks the digest of the
+    ///     files' content, and the lists that earlier versions have made of the files.
+    ///   - unusableChecks: a sentence for each check of a target that the target's module cannot apply. Each is an error.
     /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
-    public func read(unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchListErrors) -> LoadedTargets {
+    public func read(isOnlyCheck: Bool = false, unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchListErrors) -> LoadedTargets
+    {
         let found: [FileSelection] = selections()
-        return try read(found, from: FileSnapshot(paths: found.flatMap(\.paths)), unusableChecks: unusableChecks)
+        return try read(found, from: FileSnapshot(paths: found.flatMap(\.paths)), isOnlyCheck: isOnlyCheck, unusableChecks: unusableChecks)
     }
 
     /// The files of each pattern.
     func selections() -> [FileSelection] { patterns.map { FileSelection($0).keeping(matched.paths[$0] ?? []) } }
 
-    func read(_ selections: [FileSelection], from snapshot: FileSnapshot, unusableChecks: (Target) -> [String]) throws(WatchListErrors)
-        -> LoadedTargets
-    {
-        var merger = ListMerger()
+    func read(
+        _ selections: [FileSelection], from snapshot: FileSnapshot, isOnlyCheck: Bool = false, unusableChecks: (Target) -> [String]
+    ) throws(WatchListErrors) -> LoadedTargets {
+        var merger = ListMerger(isOnlyCheck: isOnlyCheck)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
             merger.isMissing(
                 pattern, denial: FilePattern.denial(of: selection.pattern), isOnlyHope: selections.allSatisfy(\.paths.isEmpty),

@@ -46,7 +46,7 @@ struct FileCheck {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
             var checked: TargetModules? = modules.map { TargetModules($0) }
             let watched = WatchFiles(patterns: files, modules: names, matched: matched)
-            let loaded: LoadedTargets = try watched.read { checked?.ignoredChecks(of: $0) ?? [] }
+            let loaded: LoadedTargets = try watched.read(isOnlyCheck: true) { checked?.ignoredChecks(of: $0) ?? [] }
             let count: Int = loaded.list.targets.count
             summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(loaded.list.countsByModule)")
             targets = loaded.list.targets
