@@ -16,10 +16,11 @@ public struct TargetsDocument: Codable, Equatable, Sendable {
     public static let stateFilters: [String] = ["down", "unknown", "flapping", "warning", "maintenance", "up"]
 
     enum CodingKeys: String, CodingKey {
-        case total, groups, targets
         case ageSeconds = "age_seconds"
-        case isStale = "stale"
         case isBlind = "blind"
+        case groups
+        case isStale = "stale"
+        case targets, total
     }
 
     public init(
@@ -77,13 +78,16 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// The IDs of the silences in `StatusDocument.silences` that cover the target's alerts. Absent if there are none.
     public var silences: [String]?
 
+    // In this order, `JSONText` need not sort the members.
     enum CodingKeys: String, CodingKey {
-        case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
-        case silences, cause, page
-        case warningText = "warning_text"
-        case lastDay = "last_day"
-        case isUp = "up"
+        case address, cause, detail
         case isFlapping = "flapping"
+        case labels
+        case lastDay = "last_day"
+        case maintenance, module, name, page, phases, probe, reason, silences, since, state, title, transitions
+        case isUp = "up"
+        case warningText = "warning_text"
+        case warnings
     }
 
     public init(

@@ -141,7 +141,8 @@ public struct TransitionCountDocument: Codable, Equatable, Sendable {
     public var to: String
     public var count: UInt64
 
-    enum CodingKeys: String, CodingKey { case to, count }
+    // In this order, `JSONText` need not sort the members.
+    enum CodingKeys: String, CodingKey { case count, to }
 
     public init(to: String, count: UInt64) {
         self.to = to
