@@ -40,6 +40,38 @@ import Testing
         #expect(verdicts > 20)
     }
 
+    @Test func `a report that differs only in a time can prove a target independent of its parent`() throws {
+        let child = Target(name: "host", address: "host:22", labels: [Target.Label(name: Dependencies.label, value: "gateway")])
+        var cluster = TargetSetFixture(voters: 3, list: TargetList([Target(name: "gateway", address: "gateway:22"), child]))
+        cluster.level = FeatureLevel.own
+        func report(_ silences: [(name: String, tenths: UInt32)]) {
+            cluster.reportAll(silences.map { cluster.lost($0.name, silence: $0.tenths) })
+        }
+        report([("gateway", 1_000)])
+        cluster.decide()
+        cluster.pass(seconds: 100)
+        report([("gateway", 2_000), ("host", 2_000)])
+        #expect(cluster.decide() == ["host"])
+        // The responses end the inquiry, which would have the target examined in any case.
+        var round = HealthRound(
+            clusterTime: try #require(cluster.view.clusterTime), wallTime: try #require(cluster.view.wallTime), ruleVersion: 0,
+            settings: VerdictSettings())
+        round.outages = OutageRound(holds: PageHolds())
+        round.outages?.responded = [cluster.id("host")]
+        _ = cluster.view.apply(round)
+        #expect(cluster.view.outage(ofTargetAt: 1)?.awaitsProbes == false)
+        var planner = OutagePlanner()
+        func independent(afterSilence tenths: UInt32) -> [TargetID] {
+            report([("gateway", 2_000), ("host", tenths)])
+            let reports = cluster.planner.agedReports(at: cluster.now)
+            let outlines = cluster.planner.outlines(at: cluster.now)
+            return planner.plan(after: cluster.view, holds: PageHolds(), reports: reports, outlines: outlines, at: round.clusterTime)
+                .independent
+        }
+        #expect(independent(afterSilence: 2_000).isEmpty)
+        #expect(independent(afterSilence: 100) == [cluster.id("host")])
+    }
+
     @Test func `a steady outage leaves no target to judge`() {
         var cluster = TargetSetFixture(targets: 30)
         let lost = ["t1", "t2", "t3"].map { cluster.lost($0, silence: 1_000) }

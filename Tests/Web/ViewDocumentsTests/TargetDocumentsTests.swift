@@ -211,6 +211,15 @@ import Testing
         #expect(try summary("rack", "r1").groups.isEmpty, "a label that all of them have explains nothing")
     }
 
+    @Test func theExplanationFollowsTheEndOfAMaintenance() throws {
+        var view: ClusterHealthView = try view(others: (11...20, 30_000, "new switch"))
+        #expect(documents.targetsSummary(view)?.groups.isEmpty == true)
+        let later = ClusterTime(milliseconds: 30_000)
+        _ = view.apply(
+            HealthRound(clusterTime: later, wallTime: WallTime(milliseconds: 30_000), ruleVersion: 0, settings: VerdictSettings()))
+        for _ in 0..<2 { #expect(documents.targetsSummary(view)?.groups.map(\.value) == ["r1"]) }
+    }
+
     @Test func theStatusHasASummary() throws {
         let summary = try #require(try documents.targetsSummary(view()))
         #expect(summary.counts == TargetCountsDocument(up: 29, down: 10, maintenance: 1))
