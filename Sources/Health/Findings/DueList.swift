@@ -20,6 +20,8 @@ public struct DueList: Sendable {
     /// The alert `QuorumServersUnwatched`, if it is due.
     public private(set) var unwatched: DueAlert?
     public private(set) var warnings: [Warning] = []
+    /// The positions of the targets whose alerts fire, ascending.
+    private var paging: [Int] = []
 
     public struct MemberDown: Sendable {
         public let member: Target
@@ -61,15 +63,7 @@ public struct DueList: Sendable {
         _ reading: ViewReading, _ open: OpenOutages, isProbed: (TargetStatus) -> Bool,
         firesAlready: OutageTest = { _, _, _ in false }, listsWaitingPages: Bool = false
     ) {
-        for (id, row) in reading.view.rows where row.state != .maintenance {
-            guard let outage = open.members[id], !members.contains(where: { $0.member.name == row.name }),
-                outage.page != nil || listsWaitingPages || firesAlready(DueAlert.nodeDown, row.name, outage)
-            else { continue }
-            let member: Target = Target(name: row.name, address: row.address)
-            members.append(MemberDown(member: member, outage: outage, isBack: row.flapping && row.respondsAgain))
-        }
-        members.sort { $0.member.name < $1.member.name }
-        var paging: [Int] = []
+        listMembers(reading, open) { listsWaitingPages || firesAlready(DueAlert.nodeDown, $0, $1) }
         for item in open.targets {
             let status: TargetStatus = reading[item.position]
             guard status.state != .maintenance else { continue }
@@ -82,11 +76,38 @@ public struct DueList: Sendable {
                 outage.page ?? Outage.Page(of: status.target, since: outage.since, dueAt: outage.since, isMasked: isMasked)
             targets.append(TargetDown(item: item, target: status.published, title: status.title, page: page))
         }
-        func pages(_ status: TargetStatus) -> Bool { paging.position(of: status.position) != nil }
+        listMissingData(reading, isProbed: isProbed)
+        warnings = Self.warnings(reading, open, pages: pages)
+    }
+
+    /// The list of another reading, with which this list's own has `hasSameTargetOutages`. It costs no pass over the targets' outages.
+    ///
+    /// - Precondition: this list was made without `firesAlready` and `listsWaitingPages`.
+    public func following(_ reading: ViewReading, _ open: OpenOutages, isProbed: (TargetStatus) -> Bool) -> DueList {
+        var next: DueList = self
+        next.listMembers(reading, open) { _, _ in false }
+        next.listMissingData(reading, isProbed: isProbed)
+        return next
+    }
+
+    private func pages(_ status: TargetStatus) -> Bool { paging.position(of: status.position) != nil }
+
+    private mutating func listMembers(_ reading: ViewReading, _ open: OpenOutages, isListedEarly: (String, Outage.Details) -> Bool) {
+        members = []
+        for (id, row) in reading.view.rows where row.state != .maintenance {
+            guard let outage = open.members[id], !members.contains(where: { $0.member.name == row.name }),
+                outage.page != nil || isListedEarly(row.name, outage)
+            else { continue }
+            let member: Target = Target(name: row.name, address: row.address)
+            members.append(MemberDown(member: member, outage: outage, isBack: row.flapping && row.respondsAgain))
+        }
+        members.sort { $0.member.name < $1.member.name }
+    }
+
+    private mutating func listMissingData(_ reading: ViewReading, isProbed: (TargetStatus) -> Bool) {
         let lost: [ProberLoss] = reading.overview.count(.unknown) > 0 ? reading.view.proberLosses : []
         losses = lost.filter { !$0.isPlanned }.map { DueAlert($0, in: reading) }
         unwatched = reading.lacksMostData(besides: lost, isDown: pages, isProbed: isProbed) ? DueAlert.unwatched : nil
-        warnings = Self.warnings(reading, open, pages: pages)
     }
 
     private static func warnings(_ reading: ViewReading, _ open: OpenOutages, pages: (TargetStatus) -> Bool) -> [Warning] {

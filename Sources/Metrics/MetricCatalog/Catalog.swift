@@ -51,8 +51,8 @@ public enum Catalog {
     ///   - due: the one from the former view, which saves time, or a new one.
     public static func committedFamilies(_ facts: ViewFacts, _ targets: [TargetFacts], _ due: inout DueLabels) -> [MetricFamily] {
         var view = ScrapedView(facts, targets: targets)
-        view.openOutages = OpenOutages(facts.view, holds: facts.decisions.holds)
-        view.dueLabels = due.labels(facts, view.openOutages)
+        view.dueLabels = due.labels(facts)
+        view.outages = due.scraped
         return committed.map { $0.family(view) }
     }
 

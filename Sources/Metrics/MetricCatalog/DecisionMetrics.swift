@@ -25,25 +25,20 @@ extension Catalog {
     static let decisions: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_page_waiting", help: "1 for an outage whose alert does not fire yet, labelled by why; absent otherwise",
-            .by("member", "role", "reason") { view -> [([String], Bool?)] in
-                let open: OpenOutages = view.openOutages
-                let members: [[String]] = view.members.compactMap { member in
-                    open.members[member.id]?.wait.map { [member.name, "", $0.rawValue] }
+            Series(labels: ["member", "role", "reason"]) { view in
+                guard let outages = view.outages else { return [] }
+                let members: [Labels] = view.members.compactMap { member in
+                    outages.open.members[member.id]?.wait.map { Labels(("member", member.name), ("role", ""), ("reason", $0.rawValue)) }
                 }
-                let targets: [[String]] = open.targets.compactMap { item in
-                    let name: String = view.facts.reading[item.position].name
-                    guard let wait = item.details.wait, !view.members.contains(where: { $0.name == name }) else { return nil }
-                    return [name, "target", wait.rawValue]
-                }
-                return (members + targets).map { ($0, true) }
+                return (members + outages.waitingTargets).map { Sample($0, .flag(true)) }
             }),
         .gauge(
             "quorum_page_own_hold",
             help: "1 for a target whose page waits for a hold while its label quorum_alert_for is in effect; absent otherwise",
             .by("member", "role") { view -> [([String], Bool?)] in
                 let holds: OwnHolds = view.facts.view.targetSet.ownHolds
-                guard !holds.isEmpty else { return [] }
-                return view.openOutages.targets.compactMap { item -> ([String], Bool?)? in
+                guard !holds.isEmpty, let open = view.outages?.open else { return [] }
+                return open.targets.compactMap { item -> ([String], Bool?)? in
                     let isHeld: Bool = item.details.wait == .hold || item.details.wait == .flapping
                     guard isHeld, holds.milliseconds(at: item.position) != nil else { return nil }
                     let name: String = view.facts.reading[item.position].name

@@ -13,6 +13,8 @@ public struct DueLabels: Sendable {
         "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
     ]
 
+    /// Those of the latest view.
+    private(set) var scraped: ScrapedOutages?
     private var sender: Sender?
     private var outages: Kept<DueList.TargetDown> = Kept()
     private var warnings: Kept<DueList.Warning> = Kept()
@@ -34,6 +36,8 @@ public struct DueLabels: Sendable {
 
         /// - Parameter present: sorted by `position`, which is that of the alert's target.
         mutating func labels(of present: [Source], position: (Source) -> Int, make: (Source) -> Labels) -> [Labels] {
+            // Keep the newest array even if it is equal, because arrays that share their storage compare in constant time.
+            defer { sources = present }
             guard present != sources else { return labels }
             var next: Int = 0
             labels = present.map { source in
@@ -42,7 +46,6 @@ public struct DueLabels: Sendable {
                 let known: Int? = sources.indices[next...].prefix { position(sources[$0]) == place }.first { sources[$0] == source }
                 return known.map { labels[$0] } ?? make(source)
             }
-            sources = present
             return labels
         }
     }
@@ -50,15 +53,17 @@ public struct DueLabels: Sendable {
     public init() {}
 
     /// The labels of all alerts that are due, in the order of the scrape.
-    mutating func labels(_ facts: ViewFacts, _ open: OpenOutages) -> [Labels] {
+    mutating func labels(_ facts: ViewFacts) -> [Labels] {
         let view: ClusterHealthView = facts.view
         let decisions: DecisionFacts = facts.decisions
-        guard view.clusterTime != nil else { return [] }
         let present: Sender = Sender(
             url: decisions.url, level: decisions.delivers ? view.lowestLevel : nil, sendsWarnings: decisions.sendsWarnings)
         if present != sender { self = DueLabels() }
         sender = present
-        let due: DueList = DueList(facts.reading, open, isProbed: { facts.isProbed($0.id) })
+        let latest: ScrapedOutages = ScrapedOutages(facts, after: scraped)
+        scraped = latest
+        guard view.clusterTime != nil else { return [] }
+        let due: DueList = latest.due
         if decisions.warningFigures != figures { warnings = Kept() }
         figures = decisions.warningFigures
         let ofOutages: [Labels] = outages.labels(of: due.targets, position: \.item.position) { DueAlert($0).labels(facts) }

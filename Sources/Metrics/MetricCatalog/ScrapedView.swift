@@ -11,7 +11,7 @@ struct ScrapedView: MetricFacts {
     let members: [NamedMember]
     let targets: [TargetFacts]
     /// These two are empty for the families that change with every heartbeat.
-    var openOutages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
+    var outages: ScrapedOutages?
     var dueLabels: [Labels] = []
 
     init(_ facts: ViewFacts, targets: [TargetFacts]) {

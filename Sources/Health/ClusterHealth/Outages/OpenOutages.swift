@@ -56,6 +56,9 @@ public struct OpenOutages: Equatable, Sendable {
 
     init(membersOf view: ClusterHealthView) { for (id, _) in view.rows { members[id] = view.outage(ofMember: id) } }
 
+    /// Replaces the members' outages by those of `view`, whose history must keep details.
+    public mutating func followMembers(of view: ClusterHealthView) { members = OpenOutages(membersOf: view).members }
+
     public func index(of position: Int) -> Int? { targets.position(of: position, by: \.position) }
 
     public func details(at position: Int) -> Outage.Details? { index(of: position).map { targets[$0].details } }

@@ -81,6 +81,12 @@ public final class ViewReading: RandomAccessCollection, Sendable {
             && view.targetSet == other.view.targetSet
     }
 
+    /// Whether both readings also agree on the targets' titles, flapping and outages, and on the members' names.
+    public func hasSameTargetOutages(as other: ViewReading) -> Bool {
+        guard hasSameStates(as: other), flapping == other.flapping, list?.titles == other.list?.titles else { return false }
+        return OutageInputs(view).map { $0 == OutageInputs(other.view) } ?? false
+    }
+
     /// Whether the states of an unchanged target set are still the same at `later`. Time alone only ends maintenance and flapping.
     private func lasts(until later: ClusterTime) -> Bool {
         later >= time && flapping.allSatisfy { view.targetSet.rows[$0].isFlapping(at: later) }
