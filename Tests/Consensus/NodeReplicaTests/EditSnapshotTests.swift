@@ -16,8 +16,9 @@ import Testing
         var snapshots: UInt64? { cluster.nodes[id]?.snapshot.status.counters.snapshotsTaken }
         _ = cluster.run(for: .seconds(3))
         ask(.apply(TargetList(targets), at: "m1"))
+        let end = try #require(cluster.nodes[id]?.snapshot.view.clusterTime).milliseconds + 3_600_000
         for target in targets.prefix(30) {
-            ask(.maintain([target.name], Membership.Maintenance(endMilliseconds: 3_600_000, reason: "work")))
+            ask(.maintain([target.name], Membership.Maintenance(endMilliseconds: end, reason: "work")))
         }
         #expect(snapshots == 0)
         for edit in 1...30 {

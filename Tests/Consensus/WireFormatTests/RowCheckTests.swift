@@ -99,8 +99,8 @@ import WireFormat
 
     @Test func aLaterFormatIsNamed() {
         var later = state
-        later.format = 8
-        #expect(throws: WireFormatError.newerFormat(found: 8, supported: 7)) { try later.check(checksum: later.checksum) }
+        later.format = 9
+        #expect(throws: WireFormatError.newerFormat(found: 9, supported: 8)) { try later.check(checksum: later.checksum) }
     }
 
     @Test func theChecksumsAreTheSameInEveryVersion() {

@@ -209,6 +209,7 @@ extension EndToEnd {
             "quorum_target_warning", "quorum_prober_warning", "quorum_page_own_hold",
             "quorum_targets_with_named_probers", "quorum_targets_without_probers",
             "quorum_target_results_total", "quorum_target_phase_seconds", "quorum_target_http_status_code",
+            "quorum_target_response_seconds",
             "quorum_alert_findings_enabled", "quorum_finding", "quorum_finding_due", "quorum_page_waiting", "quorum_alert_due",
         ]
 
