@@ -1,10 +1,11 @@
 """Measures what response times cost three nodes with 90 days of history, and times each interface that shows them.
 
-A time is the median of the milliseconds that a client waits. The list is that of `LoadedNode`, and the history is random.
+A time is the median of the milliseconds that a client waits. The list is the light one of `LoadedNode`, and the history is random.
 """
 
 import argparse
 import json
+import os
 import re
 import shutil
 import time
@@ -42,13 +43,15 @@ def measure(node, options):
         response_files.fill(path, node.count, time.time(), options.seed)
         for name in "bc":
             shutil.copy(path, node.directory / name)
+        os.sync()
     node.cluster.launcher = shifting_clocks(node.directory)
     restart(node, fill, [f"--web.public-listen-address={node.public}", "--web.public-latency"])
     yield "the file, MiB", path.stat().st_size / MIB
     yield "a node's memory, MiB", figure(node, "status", "VmRSS") / 1024
 
     report = json.loads(node.cluster.get(f"/api/v1/uptime?for=30d&{ALL}"))
-    assert "missing_probers" not in report and min(row["response_times"]["probes"] for row in report["targets"]) > 3 * 29 * 17_280
+    assert "missing_probers" not in report, report["missing_probers"]
+    assert min(row["response_times"]["probes"] for row in report["targets"]) > 3 * 29 * 17_280
     for route in [*(f"/api/v1/response-times?name=host-7&for={period}" for period in ["24h", "7d", "30d", "90d"]),
                   "/api/v1/target?name=host-7", *(f"/api/v1/uptime?{query}&{ALL}" for query in ["for=30d", "for=90d", "probers=false"])]:
         yield f"`{route}`, ms", node.median(lambda route=route: node.fetch(route))
@@ -85,13 +88,11 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--settle", type=int, default=30, help="seconds between a change and the measurements")
     options = parser.parse_args()
-    columns = []
     for count in options.targets:
-        with running(count, options, names="abc") as node:
-            columns.append(dict(measure(node, options)))
-    print("| targets | " + " | ".join(f"{count:,}" for count in options.targets) + " |\n" + "| --- " * (len(columns) + 1) + "|")
-    for row in columns[0]:
-        print(f"| {row} | " + " | ".join(f"{column[row]:,.1f}" for column in columns) + " |")
+        with running(count, options, names="abc", is_light=True) as node:
+            print(f"| with {count:,} targets | |\n| --- | --- |")
+            for row, value in measure(node, options):
+                print(f"| {row} | {value:,.1f} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -43,7 +43,7 @@ def blackbox_job(path, exporter):
 
 
 def check_config(directory, options):
-    groups = make_list(max(options.targets), "127.0.0.1:9", options.seed)
+    groups = make_list(max(options.targets), ["127.0.0.1:9"], options.seed)
     with_queries = [group | {"targets": [group["targets"][0] + "?page=3&lang=en"]} for group in groups]
     yaml = "".join(f"- targets: {json.dumps(group['targets'])}\n  labels:\n"
                    + "".join(f"    {name}: {json.dumps(value)}\n" for name, value in group["labels"].items()) for group in groups)
@@ -180,9 +180,9 @@ ROWS = ["check-config", *WHILE_UP, *WHILE_DOWN, "entries"]
 
 
 @contextmanager
-def running(count, options, names="a"):
+def running(count, options, names="a", is_light=False):
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
-        node = LoadedNode(stack, Path(folder), options.binary, count, options, names)
+        node = LoadedNode(stack, Path(folder), options.binary, count, options, names, is_light)
         node.wait_for(down=0)
         yield node
 

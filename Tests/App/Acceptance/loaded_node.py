@@ -17,10 +17,14 @@ GZIP = ["--header", "Accept-Encoding: gzip"]
 ALL = "limit=20000"
 
 
-def make_list(count, site, seed):
-    """The targets in every third rack fail in the outage. In half of those racks the parent fails too."""
+def make_list(count, sites, seed, is_light=False):
+    """The targets in every third rack fail in the outage. In half of those racks the parent fails too.
+
+    A light list has TCP targets that never fail, so that three nodes on one machine leave some CPU for the measured work.
+    """
     chance, groups, rack = random.Random(seed), [], 0
     while len(groups) < count:
+        site = sites[rack % len(sites)]
         parent = f"host-{len(groups)}"
         for slot in range(min(chance.randint(20, 60), count - len(groups))):
             fails = rack % 3 == 1 and (slot > 0 or rack % 2 == 0)
@@ -30,18 +34,22 @@ def make_list(count, site, seed):
             labels |= {"quorum_depends_on": parent} if slot else {"quorum_public": "true", "quorum_title": f"Rack {rack}"}
             labels |= {"quorum_body": "ok"} if chance.random() < 0.1 else {}
             groups.append({"targets": [f"http://{site}/{'weak' if fails else 'firm'}/{chance.randbytes(40).hex()}x"], "labels": labels})
+            if is_light:
+                labels.pop("quorum_body", None)
+                groups[-1] = {"targets": [site], "labels": labels | {"module": "tcp_connect", "__scrape_interval__": "60s"}}
         rack += 1
     return groups
 
 
 class LoadedNode:
-    def __init__(self, stack, directory, binary, count, options, names="a"):
+    def __init__(self, stack, directory, binary, count, options, names="a", is_light=False):
         self.directory, self.count, self.runs, self.settle = directory, count, options.runs, options.settle
-        site, self.public = free_addresses(2)
+        # With one address, the kernel would spend most of its time searching for a free local port.
+        self.public, *sites = free_addresses(33)
         outage = f"if (-f {directory}/outage) {{ return 503; }}"
         locations = f"location /firm {{ return 200 ok; }} location /weak {{ {outage} return 200 ok; }}"
-        start_nginx(stack, directory, [f"listen {site} backlog=4096; {locations}"], connections=8192)
-        self.groups = make_list(count, site, options.seed)
+        start_nginx(stack, directory, ["".join(f"listen {site} backlog=4096; " for site in sites) + locations], connections=8192)
+        self.groups = make_list(count, sites, options.seed, is_light)
         self.write()
         self.alertmanager = Alertmanager(stack, directory / "alertmanager", None, changes={})
         public = [f"--web.public-listen-address={self.public}"] if names == "a" else []
