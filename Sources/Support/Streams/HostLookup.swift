@@ -1,5 +1,6 @@
 import Dispatch
 import Glibc
+import SystemAddresses
 
 /// Resolves a host name. The ports of the returned addresses are meaningless.
 ///
@@ -25,25 +26,12 @@ public enum HostLookupFailure: Error, Equatable, Sendable, CustomStringConvertib
 
 /// The system's own lookup: the hosts file and the name servers, as `/etc/nsswitch.conf` orders them.
 public enum SystemNames {
-    /// The most addresses that are kept of one name.
-    static let maximumAddresses = 16
-
     /// Resolves a host with `getaddrinfo`, which blocks. Throws instead of returning an empty list.
     public static func addresses(of host: String) throws(HostLookupFailure) -> [SocketAddress] {
-        var hints = unsafe addrinfo()
-        unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var first: UnsafeMutablePointer<addrinfo>?
-        let status = unsafe getaddrinfo(host, nil, &hints, &first)
-        guard status == 0 else { throw failure(status) }
-        defer { unsafe freeaddrinfo(first) }
-        var found: [SocketAddress] = []
-        var next = unsafe first
-        while let entry = unsafe next, found.count < maximumAddresses {
-            if let raw = unsafe entry.pointee.ai_addr, let address = unsafe SocketAddress(raw: raw) { found.append(address) }
-            unsafe next = entry.pointee.ai_next
-        }
-        guard !found.isEmpty else { throw .notFound }
-        return found
+        let found: SystemLookup = SystemLookup(host)
+        guard found.status == 0 else { throw failure(found.status) }
+        guard !found.addresses.isEmpty else { throw .notFound }
+        return found.addresses.map { SocketAddress($0, port: 0) }
     }
 
     /// Resolves the address to listen on. A host name is looked up on another thread, and its first address is used.
@@ -61,12 +49,9 @@ public enum SystemNames {
 
     static func failure(_ status: CInt) -> HostLookupFailure {
         switch status {
-        case EAI_NONAME, noAddressOfTheName: .notFound
+        case _ where SystemLookup.meansMissing(status): .notFound
         case EAI_AGAIN: .noResponse
         default: .failed(unsafe String(cString: gai_strerror(status)))
         }
     }
-
-    /// The value of `EAI_NODATA`. glibc returns this code, but defines the constant only with `_GNU_SOURCE`.
-    private static let noAddressOfTheName: CInt = -5
 }

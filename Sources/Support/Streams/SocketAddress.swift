@@ -1,4 +1,5 @@
 public import Glibc
+import SystemAddresses
 
 /// An IP address with a port, or the path of a Unix socket.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
@@ -7,9 +8,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     private let host: Host
 
     private enum Host: Hashable {
-        /// An IPv4 address, in network byte order.
-        case v4(UInt32)
-        case v6([UInt8], scope: UInt32)
+        case ip(NetworkAddress)
         case path([UInt8])
     }
 
@@ -17,16 +16,17 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// Parses an IP address such as `127.0.0.1` or `::1`. Returns nil for any other text, such as a host name, and for an invalid port.
     public init?(ip: String, port: Int) {
-        var v4: UInt32 = 0
-        var v6: [UInt8] = Array(repeating: 0, count: 16)
-        guard (0...65_535).contains(port), !ip.utf8.contains(0) else { return nil }
-        if unsafe inet_pton(AF_INET, ip, &v4) == 1 {
-            host = .v4(v4)
-        } else if unsafe inet_pton(AF_INET6, ip, &v6) == 1 {
-            host = .v6(v6, scope: 0)
-        } else {
-            return nil
-        }
+        // `NetworkAddress(numeric:)` would also accept a zone, and short forms such as `1.2.3`.
+        let isIPv6: Bool = ip.utf8.contains(UInt8(ascii: ":"))
+        var octets: [UInt8] = Array(repeating: 0, count: isIPv6 ? 16 : 4)
+        guard (0...65_535).contains(port), !ip.utf8.contains(0), unsafe inet_pton(isIPv6 ? AF_INET6 : AF_INET, ip, &octets) == 1,
+            let address = NetworkAddress(octets: octets)
+        else { return nil }
+        self.init(address, port: port)
+    }
+
+    init(_ address: NetworkAddress, port: Int) {
+        host = .ip(address)
         self.port = port
     }
 
@@ -39,18 +39,10 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// Reads a complete `sockaddr` of any family. Returns nil unless it holds an IP address.
     init?(raw: UnsafeRawPointer) {
-        switch Int32(unsafe raw.load(as: sa_family_t.self)) {
-        case AF_INET:
-            let address = unsafe raw.load(as: sockaddr_in.self)
-            host = .v4(address.sin_addr.s_addr)
-            port = Int(address.sin_port.bigEndian)
-        case AF_INET6:
-            let address = unsafe raw.load(as: sockaddr_in6.self)
-            let bytes = unsafe withUnsafeBytes(of: address.sin6_addr) { unsafe Array($0) }
-            host = .v6(bytes, scope: address.sin6_scope_id)
-            port = Int(address.sin6_port.bigEndian)
-        default: return nil
-        }
+        guard let address = unsafe NetworkAddress(raw.assumingMemoryBound(to: sockaddr.self)) else { return nil }
+        // The port has the same offset in `sockaddr_in` and `sockaddr_in6`.
+        let port: UInt16 = unsafe raw.loadUnaligned(as: sockaddr_in.self).sin_port
+        self.init(address, port: Int(port.bigEndian))
     }
 
     /// The IP address that a system call writes into a `sockaddr_storage`; nil when it writes none.
@@ -64,13 +56,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// The IP address as text, without brackets or zone; nil for a Unix socket.
     public var ip: String? {
-        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        switch host {
-        case .v4(var address): unsafe inet_ntop(AF_INET, &address, &text, socklen_t(INET6_ADDRSTRLEN))
-        case .v6(let bytes, _): unsafe inet_ntop(AF_INET6, bytes, &text, socklen_t(INET6_ADDRSTRLEN))
-        case .path: return nil
-        }
-        return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
+        guard case .ip(let address) = host else { return nil }
+        return address.description
     }
 
     public var isIPv6: Bool { family == AF_INET6 }
@@ -78,8 +65,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// `127.0.0.1:80`, `[::1]:80` or the path.
     public var description: String {
         switch host {
-        case .v4: "\(ip ?? ""):\(port)"
-        case .v6: "[\(ip ?? "")]:\(port)"
+        case .ip(let address): address.isIPv6 ? "[\(address)]:\(port)" : "\(address):\(port)"
         case .path(let bytes): String(decoding: bytes, as: UTF8.self)
         }
     }
@@ -87,40 +73,21 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// `AF_INET`, `AF_INET6` or `AF_UNIX`.
     public var family: Int32 {
         switch host {
-        case .v4: AF_INET
-        case .v6: AF_INET6
+        case .ip(let address): address.family
         case .path: AF_UNIX
         }
     }
 
     /// Passes the address to `call` as a `sockaddr` with its length. The pointer is valid only during the call.
     public func withRaw<Value>(_ call: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
-        func lend<Raw>(_ raw: Raw, length: Int = MemoryLayout<Raw>.size) -> Value {
-            unsafe withUnsafePointer(to: raw) {
-                unsafe call(UnsafeRawPointer($0).assumingMemoryBound(to: sockaddr.self), socklen_t(length))
-            }
-        }
-        let family = sa_family_t(family)
-        let port = UInt16(clamping: port).bigEndian
         switch host {
-        case .v4(let address):
-            var raw = sockaddr_in()
-            raw.sin_family = family
-            raw.sin_port = port
-            raw.sin_addr.s_addr = address
-            return lend(raw)
-        case .v6(let bytes, let scope):
-            var raw = sockaddr_in6()
-            raw.sin6_family = family
-            raw.sin6_port = port
-            raw.sin6_scope_id = scope
-            unsafe withUnsafeMutableBytes(of: &raw.sin6_addr) { unsafe $0.copyBytes(from: bytes) }
-            return lend(raw)
+        case .ip(let address): return unsafe address.withSocketAddress(port: UInt16(clamping: port), call)
         case .path(let bytes):
             var raw = sockaddr_un()
-            raw.sun_family = family
+            raw.sun_family = sa_family_t(AF_UNIX)
             unsafe withUnsafeMutableBytes(of: &raw.sun_path) { unsafe $0.copyBytes(from: bytes) }
-            return lend(raw, length: MemoryLayout<sa_family_t>.size + bytes.count)
+            let length: socklen_t = socklen_t(MemoryLayout<sa_family_t>.size + bytes.count)
+            return unsafe withUnsafePointer(to: raw) { unsafe call(UnsafeRawPointer($0).assumingMemoryBound(to: sockaddr.self), length) }
         }
     }
 }

@@ -20,7 +20,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Reads the address from a `sockaddr`. Returns nil unless it is IPv4 or IPv6.
-    init?(_ place: UnsafeMutablePointer<sockaddr>?) {
+    public init?(_ place: UnsafePointer<sockaddr>?) {
         guard let place = unsafe place else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
         switch unsafe Int32(place.pointee.sa_family) {
