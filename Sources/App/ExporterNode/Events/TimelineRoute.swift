@@ -14,32 +14,23 @@ struct TimelineRoute: Sendable {
     /// The value of `--events.responses`.
     let keepsResponses: Bool
 
-    private struct BadRequest: Error {
-        let text: String
-    }
-
     /// The size limit of a query. A limit is needed because the query is sent to every peer.
     private static let maximumQueryBytes: Int = 2_560
 
-    var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) } }
+    var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) }.catchingErrors }
     /// The timeline with the targets' error responses. It has a path of its own, so that no parameter can make the web port show them.
-    var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) } }
+    var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) }.catchingErrors }
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
         let view: ClusterHealthView = await exchange.latestView()
         let titles: TargetTitles = web.documents.reader.titles(of: view.targetSet)
-        var query: EventQuery = EventQuery()
+        var query: EventQuery = try Self.query(request)
         var advice: String? = nil
-        do throws(BadRequest) {
-            query = try Self.query(request)
-            if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
-                let meant: [Int] = titles.positions(meantBy: text, in: view)
-                if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
-                query.subject = meant.first.map { web.documents.reader.reading(of: view)[$0].name } ?? text
-                if meant.isEmpty { advice = "No target or node is called \"\(Redaction.address(text))\" now; \(titles.advice(for: text))" }
-            }
-        } catch {
-            return try web.json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
+        if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
+            let meant: [Int] = titles.positions(meantBy: text, in: view)
+            if let ambiguity = titles.ambiguity(of: text, meant) { throw HTTPError.badRequest(verbatim: ambiguity) }
+            query.subject = meant.first.map { web.documents.reader.reading(of: view)[$0].name } ?? text
+            if meant.isEmpty { advice = "No target or node is called \"\(Redaction.address(text))\" now; \(titles.advice(for: text))" }
         }
         var pages: [(node: String, page: EventPage)] = await exchange.pages(query, ownName: web.documents.own.name)
         for node in pages.indices where !withResponses {
@@ -56,25 +47,25 @@ struct TimelineRoute: Sendable {
         return try web.json(document)
     }
 
-    private static func query(_ request: WebRequest) throws(BadRequest) -> EventQuery {
+    private static func query(_ request: WebRequest) throws(HTTPError) -> EventQuery {
         guard request.query.reduce(0, { $0 + $1.name.utf8.count + $1.value.utf8.count }) <= maximumQueryBytes else {
-            throw BadRequest(text: "the query is too long; allowed are \(maximumQueryBytes) bytes")
+            throw HTTPError.badRequest(verbatim: "the query is too long; allowed are \(maximumQueryBytes) bytes")
         }
         var query: EventQuery = EventQuery()
         for (name, value) in request.query {
             switch name {
             case "target":
-                guard !value.isEmpty else { throw BadRequest(text: "target is empty") }
+                guard !value.isEmpty else { throw HTTPError.badRequest(verbatim: "target is empty") }
                 query.subject = value
             case "label":
                 let parts: [String] = value.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
                 guard parts.count == 2, !parts[0].isEmpty else {
-                    throw BadRequest(text: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
+                    throw HTTPError.badRequest(verbatim: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
                 }
                 query.labels.append(parts)
             case "since", "until":
                 guard let time = Timestamp(value) else {
-                    throw BadRequest(text: "\(name) is \"\(value)\"; allowed is a time such as 2027-03-01T02:00:00Z")
+                    throw HTTPError.badRequest(verbatim: "\(name) is \"\(value)\"; allowed is a time such as 2027-03-01T02:00:00Z")
                 }
                 if name == "since" { query.since = time.milliseconds } else { query.until = time.milliseconds }
             default: break

@@ -23,7 +23,7 @@ extension WebRoutes {
     }
 
     private func detail(_ request: WebRequest) async throws -> WebResponse {
-        guard let name = request.queryValue("name") else { return try badRequest("name is missing") }
+        guard let name = request.queryValue("name") else { throw HTTPError.badRequest(verbatim: "name is missing") }
         let snapshot = driver.snapshot
         let view = snapshot.view
         let freshness = freshness(of: snapshot)
@@ -39,7 +39,7 @@ extension WebRoutes {
             let message =
                 titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name.published)\"; "
                 + titles.advice(for: name, members: view.rows.map { $1.name })
-            return try json(ErrorDocument(error: "not_found", message: message), status: 404)
+            throw HTTPError(404, "not_found", verbatim: message)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
         if document.isStale { document.target.page?.outdate() }
@@ -62,10 +62,10 @@ extension WebRoutes {
     }
 
     private func chart(_ request: WebRequest) async throws -> WebResponse {
-        guard let name = request.queryValue("name") else { return try badRequest("name is missing") }
+        guard let name = request.queryValue("name") else { throw HTTPError.badRequest(verbatim: "name is missing") }
         let text: String = request.queryValue("for") ?? UptimeWindow.day.rawValue
         guard let window = UptimeWindow(rawValue: text) else {
-            return try badRequest("for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
+            throw HTTPError.badRequest(verbatim: "for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
         }
         let view: ClusterHealthView = driver.snapshot.view
         let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
@@ -73,7 +73,7 @@ extension WebRoutes {
         guard meant.count == 1, let responseTimes else {
             let message: String =
                 titles.ambiguity(of: name, meant) ?? "no target is called \"\(name.published)\"; \(titles.advice(for: name))"
-            return try json(ErrorDocument(error: "not_found", message: message), status: 404)
+            throw HTTPError(404, "not_found", verbatim: message)
         }
         let wall: WallTime = driver.wall
         let ranges: [Hours] = Hours.steps(of: window, at: wall) + [Hours(last: window, at: wall)]
@@ -85,14 +85,14 @@ extension WebRoutes {
         let period: UptimePeriod = try UptimePeriod(query: request.queryValue)
         let sort: String = request.queryValue("sort") ?? UptimeOrder.Key.uptime.rawValue
         guard let key = UptimeOrder.Key(rawValue: sort) else {
-            return try badRequest("sort is \"\(sort)\"; allowed are \(Words.list(UptimeOrder.Key.allCases.map(\.rawValue)))")
+            throw HTTPError.badRequest(verbatim: "sort is \"\(sort)\"; allowed are \(Words.list(UptimeOrder.Key.allCases.map(\.rawValue)))")
         }
         let order: UptimeOrder = UptimeOrder(key: key, isReversed: request.queryValue("reverse") == "true")
         let listsOutages: Bool = request.queryValue("outages") == "true"
         let snapshot = driver.snapshot
         guard var document = documents.uptime(snapshot.view, question, period: period, order: order, listsOutages: listsOutages) else {
             let message = "there is no uptime history yet: it starts once the cluster has a leader"
-            return try json(ErrorDocument(error: "no_history", message: message), status: 503)
+            throw HTTPError(503, "no_history", verbatim: message)
         }
         if request.queryValue("probers") != "false", !document.targets.isEmpty, let responseTimes {
             let positions: [Int] = documents.positions(of: document.targets, in: snapshot.view)
@@ -113,13 +113,7 @@ extension WebRoutes {
     private func filtered(
         _ respond: @escaping @Sendable (WebRequest, TargetsQuestion) async throws -> WebResponse
     ) -> @Sendable (WebRequest) async throws -> WebResponse {
-        { request in
-            do {
-                return try await respond(request, TargetsQuestion(request.query))
-            } catch let error as TargetsQuestion.RequestError {
-                return try badRequest(error.text)
-            }
-        }
+        { request in try await respond(request, TargetsQuestion(request.query)) }
     }
 
     private func freshness(of snapshot: ReplicaSnapshot) -> (ageSeconds: Double?, isStale: Bool, isBlind: Bool) {
@@ -127,9 +121,5 @@ extension WebRoutes {
         return (
             age.map { $0 / .seconds(1) }, documents.freshness.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.targetSet.isBlind
         )
-    }
-
-    private func badRequest(_ message: String) throws -> WebResponse {
-        try json(ErrorDocument(error: "bad_request", message: message), status: 400)
     }
 }

@@ -14,7 +14,7 @@ struct ListedProbeRoute: Sendable {
     let admin: AdminRoutes
     let settings: ProbeLoop.Settings
 
-    var route: Route { admin.catchingErrors(of: Route(.get, "/api/v1/probe", handler: probe)) }
+    var route: Route { Route(.get, "/api/v1/probe", handler: probe).catchingErrors }
 
     private func probe(_ request: WebRequest) async throws -> WebResponse {
         let view: ClusterHealthView = admin.driver.snapshot.view

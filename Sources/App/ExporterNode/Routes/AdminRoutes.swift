@@ -33,7 +33,7 @@ struct AdminRoutes: Sendable {
     /// The longest that a request waits, even if its client's timeout is longer.
     static let maximumBudget = Duration.seconds(60)
 
-    var routes: [Route] { (clusterRoutes + targetRoutes + silenceRoutes + noticeRoutes).map(catchingErrors) }
+    var routes: [Route] { (clusterRoutes + targetRoutes + silenceRoutes + noticeRoutes).map(\.catchingErrors) }
 
     private var clusterRoutes: [Route] {
         [
@@ -172,17 +172,6 @@ struct AdminRoutes: Sendable {
         case .refused(let reason, _): throw HTTPError(409, "refused", reason)
         case .unavailable(let reason, _): throw HTTPError(503, "unavailable", reason)
         case .unknown(let reason): throw HTTPError(504, "outcome_unknown", reason)
-        }
-    }
-
-    /// Wraps a route, so that an `HTTPError` from its handler becomes the response.
-    func catchingErrors(of route: Route) -> Route {
-        Route(route.method, route.path, label: route.label, admission: route.admission, workload: route.workload) { request in
-            do {
-                return try await route.handler(request)
-            } catch let error as HTTPError {
-                return try json(error.document, status: error.status)
-            }
         }
     }
 

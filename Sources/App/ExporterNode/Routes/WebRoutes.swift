@@ -39,7 +39,9 @@ struct WebRoutes: Sendable {
         NodeInspection(driver: driver, facts: facts, startedAt: documents.freshness.startedAt.monotonic, polledSources: polledSources)
     }
 
-    var routes: [Route] {
+    var routes: [Route] { (clusterRoutes + historyRoutes).map(\.catchingErrors) }
+
+    private var clusterRoutes: [Route] {
         [
             Route(.get, telemetryPath, label: telemetryPath, always: .urgent, handler: metrics),
             Route(.get, "/cluster/metrics", always: .urgent, handler: clusterMetrics),
@@ -52,7 +54,7 @@ struct WebRoutes: Sendable {
             Route(.get, "/api/v1/targets", workload: workloadOfTargets, handler: targets),
             Route(.get, "/runbooks") { _ in .html(Array(RunbookPage.html.utf8)) },
             Route(.get, "/", handler: page),
-        ] + historyRoutes
+        ]
     }
 
     /// The workload of a request for a list of targets.
@@ -185,12 +187,7 @@ struct WebRoutes: Sendable {
 
     /// Serves the node's status. The parameter `label` filters the parts about targets, but not the parts about the cluster.
     private func status(_ request: WebRequest) async throws -> WebResponse {
-        let question: TargetsQuestion
-        do throws(TargetsQuestion.RequestError) {
-            question = try TargetsQuestion(request.query.filter { $0.name == "label" })
-        } catch {
-            return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
-        }
+        let question: TargetsQuestion = try TargetsQuestion(request.query.filter { $0.name == "label" })
         let outcome = await checkLeadership(request)
         let snapshot = picture(outcome)
         let scope: TargetScope = TargetScope(question.filter.labels, in: documents.reader.reading(of: snapshot.view))
@@ -229,8 +226,7 @@ struct WebRoutes: Sendable {
         switch request.queryValue("proven") {
         case nil, "true": break
         case "false": return try json(documents.standing(driver.snapshot, at: SystemClock.moment()).viewWithContacts)
-        case let other?:
-            return try json(ErrorDocument(error: "bad_request", message: "proven is \"\(other)\"; allowed are true and false"), status: 400)
+        case let other?: throw HTTPError.badRequest(verbatim: "proven is \"\(other)\"; allowed are true and false")
         }
         let outcome = await checkLeadership(request)
         guard case .confirmed(let snapshot) = outcome else { return try unconfirmed(outcome) }
@@ -241,12 +237,7 @@ struct WebRoutes: Sendable {
 
     /// Serves the targets from this node's own copy of the view.
     private func targets(_ request: WebRequest) async throws -> WebResponse {
-        let question: TargetsQuestion
-        do throws(TargetsQuestion.RequestError) {
-            question = try TargetsQuestion(request.query)
-        } catch {
-            return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
-        }
+        let question: TargetsQuestion = try TargetsQuestion(request.query)
         let snapshot = driver.snapshot
         let age = documents.freshness.age(of: snapshot, at: SystemClock.moment())
         var document: TargetsDocument = documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit)
