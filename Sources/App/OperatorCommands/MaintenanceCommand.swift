@@ -124,12 +124,7 @@ extension MaintenanceCommand {
             guard let status = DocumentReader.document(StatusDocument.self, outcomes[0]) else {
                 throw StatusUnavailable(node: node, outcome: outcomes[0])
             }
-            let found =
-                switch outcomes[1] {
-                // The node runs a version that has no targets.
-                case .responded(404, _): TargetsDocument(total: 0, targets: [])
-                case .responded, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
-                }
+            let found = try Administration.document(TargetsDocument.self, outcomes[1], of: node)
             let targets = found.targets
             let omitted = found.total - found.targets.count
             let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []

@@ -44,9 +44,7 @@ public struct SetupChange {
         updating directory: SetupDirectory, addsDocker: Bool = false, version: String, now: Int64, lookUp: Lookup = { _ in [] }
     ) throws {
         guard directory.has(SetupDescription.fileName) else {
-            throw SetupError(
-                "\(directory.path) has no setup.yml. Name the set-up with --output. If this set-up never had that file, "
-                    + "run 'init --update' once with version 1.5.0, which writes it")
+            throw SetupError("\(directory.path) has no setup.yml. Name the set-up with --output")
         }
         let edited: SetupFile? = addsDocker ? try SetupDescription.addingDocker(in: directory) : nil
         try self.init(.update, directory, adding: edited.map { [$0] } ?? [], version: version, now: now, lookUp: lookUp)

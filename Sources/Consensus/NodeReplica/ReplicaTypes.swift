@@ -186,7 +186,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var firstRoundOfTerm: WallTime?
     /// On a leader, the maximum age of the last round at which the view is still served. The limit is higher while commits are slow.
     public var serveLimit: Duration?
-    /// The failure tolerance as the leader sees it. Nil without a leader, and if the leader's version does not report it.
+    /// The failure tolerance as the leader sees it. Nil without a leader, and until a new leader's first heartbeat.
     public var tolerance: FailureTolerance?
     /// The cluster's wall time. Nil until this process has heard it from a leader, or has led.
     public var agreedTime: AgreedTime?

@@ -47,10 +47,8 @@ public struct AlertSender: Equatable, Sendable {
 
     /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
     public func hasSettings(of heartbeat: Alert) -> Bool {
-        // `--alert.warnings` is not in the checksum, because its default differs in version 1. That version's annotation is `warnings`, so
-        // neither version compares the option with the other's during an upgrade.
-        let warnings: String? = heartbeat.annotations.value(of: "sends_warnings")
-        return heartbeat.annotations.value(of: "settings") == checksum && (warnings == nil || warnings == "\(sendsWarnings)")
+        // `--alert.warnings` must stay out of the checksum, because nodes of version 2.0.0 compare that with their own.
+        heartbeat.annotations.value(of: "settings") == checksum && heartbeat.annotations.value(of: "sends_warnings") == "\(sendsWarnings)"
     }
 
     private var checksum: String {

@@ -25,9 +25,9 @@ public struct TargetTolerance: Equatable, Sendable {
     public var dependent: Int
     /// The probers whose failure alone would make a target unknown, sorted by ID.
     public var indispensable: [NodeID]
-    /// The first few of the `dependent` targets. Empty if the leader runs a version before 1.5.0.
+    /// The first few of the `dependent` targets.
     public var examples: [TargetID]
-    /// The probers that have no result for one of the `dependent` targets, sorted by ID. Empty if the leader runs a version before 1.5.0.
+    /// The probers that have no result for one of the `dependent` targets, sorted by ID.
     public var lacking: [NodeID]
 
     public static let maximumExamples: Int = 3

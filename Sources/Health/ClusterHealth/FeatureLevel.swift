@@ -1,4 +1,4 @@
-public import RaftCore
+import RaftCore
 
 /// The kinds of log entries that a program understands, as one number.
 ///
@@ -23,13 +23,9 @@ public enum FeatureLevel {
     /// From this level on, probers apply labels such as `quorum_status`. Below it, they are ordinary labels.
     public static let checks: UInt32 = 6
 
-    /// The level of version 1.5.0. Nodes below it are refused. It must never become `TargetSet.requiredLevel`, which is stored and selects
+    /// The level of version 2.0.0. Nodes below it are refused. It must never become `TargetSet.requiredLevel`, which is stored and selects
     /// the store's format.
-    public static let oldestPeer: UInt32 = 11
-
-    /// From this level on, a leader cancels a plan that has not begun only for `maintenance off --planned`. No log entry requires this
-    /// level.
-    public static let keptPlans: UInt32 = 12
+    public static let oldestPeer: UInt32 = 12
 
     /// The level of version 2.1.0. From this level on, voters tell the leader their clocks. No log entry requires this level.
     public static let majorityTime: UInt32 = 13
@@ -89,9 +85,6 @@ extension ClusterHealthView {
         guard level > max(targetSet.requiredLevel, FeatureLevel.oldestPeer) else { return nil }
         return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
     }
-
-    /// Whether the member has reported `level` or a higher one.
-    public func member(_ id: NodeID, hasLevel level: UInt32) -> Bool { rows[id]?.sample?.featureLevel ?? 0 >= level }
 
     /// The level to which the leader should raise `TargetSet.requiredLevel`, so that labels which targets already have take effect. These
     /// are the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.

@@ -197,13 +197,13 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "The address of a prober is blocked by MySQL on \(someTargets).",
                 advice: "All clients at that address are refused. On the server, run 'mysqladmin flush-hosts'.",
-                postedFrom: FeatureLevel.keptPlans, holdSeconds: 60, lingeringSeconds: 60)
+                holdSeconds: 60, lingeringSeconds: 60)
         case .mysqlAccountMissing:
             FindingRow(
                 scope: .cluster, title: "The account quorum_probe is missing or refused on \(someTargets).",
                 advice: "The server may log each probe, and is not shown down when it is full or in offline mode. With the plugin "
                     + "connection_control, the target is often unknown. For each prober's IP ADDRESS, run there: "
-                    + "CREATE USER quorum_probe@'ADDRESS' PASSWORD EXPIRE NEVER;", postedFrom: FeatureLevel.keptPlans, lingeringSeconds: 60)
+                    + "CREATE USER quorum_probe@'ADDRESS' PASSWORD EXPIRE NEVER;", lingeringSeconds: 60)
         case .connectionTableSmall:
             FindingRow(
                 scope: .member, level: .notice,
@@ -312,7 +312,7 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "The metrics show a secret in the name or a label of \(someTargets).",
                 advice: "The next change of the target list masks it, which renames the target. Replace the secret. If it is harmless, "
-                    + "keep the name with the label member.", postedFrom: FeatureLevel.keptPlans)
+                    + "keep the name with the label member.")
         case .proberUnknown:
             FindingRow(
                 scope: .cluster,

@@ -9,7 +9,7 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     public var dependent: Int
     /// The nodes whose failure alone would make one of the `dependent` targets unknown, sorted by name.
     public var indispensable: [String]
-    /// The titles of the first few `dependent` targets. Absent if there are none, or if the leader is older than 1.5.0.
+    /// The titles of the first few `dependent` targets. Absent if there are none.
     public var dependentTitles: [String]?
     /// The probers that have no results for some of the `dependent` targets, sorted by name. Absent like `dependentTitles`.
     public var withoutResults: [String]?

@@ -163,7 +163,7 @@ def test_a_damaged_file_is_read_or_refused(new):
 
 def test_a_directory_without_its_description_is_refused(new):
     (new.path / "setup.yml").unlink()
-    assert "version 1.5.0" in new.refusal()
+    assert "has no setup.yml. Name the set-up with --output" in new.refusal()
 
 
 def test_an_old_setup_keeps_its_one_ca_for_alertmanager(binary, tmp_path):

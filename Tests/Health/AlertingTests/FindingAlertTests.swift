@@ -195,14 +195,11 @@ import Testing
         #expect(cluster.messages == ["+two_voters", "-two_voters"])
     }
 
-    @Test func aNewKindIsPostedOnlyWhileAllMembersKnowIt() {
+    @Test func theOldestPeerHoldsNoFindingOfItsVersionBack() {
         var cluster = Cluster()
         cluster.start("b", level: FeatureLevel.oldestPeer)
         cluster.report(Finding(.secretPublished), by: "a")
         cluster.wait(400)
-        #expect(cluster.messages == [])
-        cluster.start("b")
-        cluster.wait(5)
         #expect(cluster.messages == ["+secret_published"])
     }
 

@@ -43,6 +43,6 @@ import Testing
         var round = HealthRound(clusterTime: ClusterTime(milliseconds: 0), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
         round.samples[NodeID(2)] = HealthSample(measuredAt: wall, version: "", featureLevel: 0)
         _ = cluster.view.apply(round)
-        #expect(cluster.view.member(below: level) == (level > 11 ? "m2" : nil))
+        #expect(cluster.view.member(below: level) == (level > 12 ? "m2" : nil))
     }
 }

@@ -36,32 +36,8 @@ extension AdminRoutes {
 
     private func end(_ subject: MaintenancePlan.Subject, onlyPlans: Bool, within budget: Duration) async -> OperatorOutcome {
         let command: OperatorRequest.Command = .changeTargetSet(.end(subject, onlyPlans: onlyPlans))
-        let snapshot: ReplicaSnapshot = driver.snapshot
         if let flaw = flaw(in: command) { return .refused("the name or the labels cannot be sent to the leader: \(flaw)") }
-        guard let leader = snapshot.status.leader, leader != snapshot.status.id,
-            !snapshot.view.member(leader, hasLevel: FeatureLevel.keptPlans)
-        else { return await driver.request(command, within: budget) }
-
-        // A leader of 1.5.0 would cancel the plans if no maintenance is running, so work out the steps here and send them one by one.
-        guard snapshot.caughtUp else { return .unavailable(HTTPError.notCaughtUp.document.message) }
-        let ending: MaintenanceEnding
-        do throws(TargetSetRefusal) {
-            ending = try MaintenanceEnding(
-                of: subject, onlyPlans: onlyPlans, in: snapshot.view.targetSet, members: snapshot.status.membership,
-                at: snapshot.view.clusterTime ?? ClusterTime(milliseconds: 0))
-        } catch {
-            return OperatorOutcome(error)
-        }
-        var steps: [OperatorRequest.Command] = ending.targets.isEmpty ? [] : [.changeTargetSet(.maintain(ending.targets, nil))]
-        if !ending.cancelled.isEmpty { steps.append(.changeTargetSet(.cancel(ending.cancelled))) }
-        if let member = ending.member { steps.append(.changeMembership(.maintain(member, nil))) }
-        var last: LogIndex?
-        for step in steps {
-            let outcome: OperatorOutcome = await driver.request(step, within: budget)
-            guard case .done(let index) = outcome else { return outcome }
-            last = index
-        }
-        return .ended(last, ending.summary)
+        return await driver.request(command, within: budget)
     }
 
     /// Returns the message that tells the operator which maintenance was ended or cancelled.

@@ -8,8 +8,7 @@ import RaftCore
 /// of the last heartbeat, because they all read the same heartbeat, whereas each may have applied a different last round. A node that has
 /// read no heartbeat uses the time of its last round.
 struct LeaderlessAlarm: Sendable {
-    /// The label for the current loss of the quorum, or nil if there is no such loss. It is the empty string if some member runs version
-    /// 0.3.
+    /// The label for the current loss of the quorum, or nil if there is no such loss.
     private var since: String?
     /// The labels of earlier losses of the quorum, which must not be adopted. An Alertmanager that missed the end of such a loss still
     /// lists its alert.

@@ -23,7 +23,7 @@ public enum TargetSetCommand: Equatable, Sendable {
     case plan(MaintenancePlan)
     /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides.
     case end(MaintenancePlan.Subject, onlyPlans: Bool)
-    /// An operator cancels plans. It is sent instead of `end` if the leader is below `FeatureLevel.keptPlans`.
+    /// An operator cancels plans. Only a follower of version 2.0.0 sends it, instead of `end`, while its view lacks the leader's sample.
     case cancel([MaintenancePlan])
     /// Reports the running and upcoming occurrences of a node's recurring maintenance windows. The leader sets `of` to the sender.
     case windows([MaintenancePlan], of: NodeID? = nil)

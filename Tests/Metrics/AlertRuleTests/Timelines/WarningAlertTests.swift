@@ -104,13 +104,11 @@ struct WarningAlertTests {
         #expect(leader.rules.firing.map(\.labels) != first.map(\.labels))
     }
 
-    @Test func `a follower compares the flag, unless the leader is older`() {
+    @Test func `a follower compares the flag`() {
         let off: AlertSender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a")
         var on: AlertSender = off
         on.sendsWarnings = true
-        let older: Alert = Alert(
-            labels: off.heartbeat.labels, annotations: off.heartbeat.annotations.filter { $0.name != "sends_warnings" })
-        #expect([on.heartbeat, off.heartbeat, older].map(on.hasSettings) == [true, false, true])
+        #expect([on.heartbeat, off.heartbeat].map(on.hasSettings) == [true, false])
     }
 }
 
