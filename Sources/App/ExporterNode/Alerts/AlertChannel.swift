@@ -3,6 +3,7 @@ import AlertmanagerAPI
 import ClusterHealth
 import EventRecord
 import ExporterConfiguration
+import Lifecycle
 import Logging
 import Synchronization
 
@@ -29,12 +30,7 @@ final class AlertChannel: Sendable {
         defer { inbox?.add(events.withLock { $0.release(acceptedBefore: .max) }) }
         let (turns, next) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         await withDiscardingTaskGroup { group in
-            group.addTask {
-                while !Task.isCancelled {
-                    next.yield()
-                    do { try await Task.sleep(for: Self.tick) } catch { return }
-                }
-            }
+            group.addTask { await repeatUntilCancelled(pause: Self.tick) { next.yield() } }
             for await _ in turns where !Task.isCancelled {
                 for position in reloadsOnReturn ? board.with({ $0.reloads(at: $1) }) : [] { group.addTask { await self.reload(position) } }
                 for request in board.with({ $0.requests(at: $1) }) {

@@ -51,7 +51,7 @@ struct AlertService: Service {
 
     private func followView() async {
         var log: DeliveryLog = DeliveryLog(logger)
-        while !Task.isCancelled {
+        await repeatUntilCancelled(pause: .milliseconds(500)) {
             if let sender {
                 let members: ClusterStanding? = standingWithoutView
                 var standing: Delivery.Standing = Delivery.Standing(
@@ -63,7 +63,6 @@ struct AlertService: Service {
                 if standing.isLeader { await lead() }
             }
             log.note(board.document, alarmed: board.with { delivery, _ in delivery.alarmed })
-            do { try await Task.sleep(for: .milliseconds(500)) } catch { return }
         }
     }
 

@@ -64,12 +64,7 @@ struct WaitingService: Service {
         await cancelWhenGracefulShutdown {
             var log = WaitingLog()
             var looksWhileHealing: Int = 0
-            while !Task.isCancelled {
-                do {
-                    try await Task.sleep(for: interval)
-                } catch {
-                    return
-                }
+            await repeatUntilCancelled(pause: interval, pausesFirst: true) {
                 if driver.snapshot.status.leader != nil { log.ended() }
                 let healing: HealingDocument? = HealingDocument(driver.snapshot)
                 // Warn about missing voters only after more than three checks in a row. Healing a rolled-back store always involves an

@@ -13,8 +13,7 @@ struct LostStoreService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var told: [NodeID] = []
-            while !Task.isCancelled {
-                do { try await Task.sleep(for: .seconds(1)) } catch { return }
+            await repeatUntilCancelled(pause: .seconds(1), pausesFirst: true) {
                 let snapshot: ReplicaSnapshot = driver.snapshot
                 let absent: [Membership.Member] = (snapshot.status.membership?.members ?? []).filter {
                     $0.id != snapshot.status.id && !snapshot.reaches($0.id)

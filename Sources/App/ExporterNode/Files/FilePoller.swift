@@ -23,7 +23,7 @@ struct FilePoller {
             let lane: BlockingLane = BlockingLane(name: "files", timeout: timeout)
             let thread = ReadingThread()
             var state: State = state
-            while !Task.isCancelled {
+            await repeatUntilCancelled(pause: interval) {
                 let value: Value? = if case .returned(let value, _) = await lane.run({ thread.run(read) }) { value } else { nil }
                 if Task.isCancelled { return }
                 let hangs: Bool
@@ -31,7 +31,6 @@ struct FilePoller {
                 let lines: [String] = hangs ? ["\(name) cannot be read: the disk does not respond"] : []
                 findings.report([Finding(.fileUnreadable, of: findings.member, lines: lines)], from: "disk of \(name)")
                 await then(value, &state)
-                do { try await Task.sleep(for: interval) } catch { return }
             }
         }
     }

@@ -27,7 +27,7 @@ struct AuditService: Service {
         await cancelWhenGracefulShutdown {
             var inputs: ([Target], [Int], [String], Bool?) = ([], [], [], nil)
             var found: [Finding?] = []
-            while !Task.isCancelled {
+            await repeatUntilCancelled(pause: Self.interval) {
                 let snapshot: ReplicaSnapshot = driver.snapshot
                 let former: [Finding?] = found
                 if case let view = snapshot.view, snapshot.caughtUp {
@@ -42,7 +42,6 @@ struct AuditService: Service {
                     findings.report(found.filter { new in former.contains { $0?.kind == new?.kind } } + unknown, from: "targets")
                     findings.report(TargetAudit.refusedLogins(view.targetSet, measurements: watcher.measurements), from: "logins")
                 }
-                do { try await Task.sleep(for: Self.interval) } catch { return }
             }
         }
     }

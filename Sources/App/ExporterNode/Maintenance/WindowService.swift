@@ -32,7 +32,7 @@ struct WindowService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var known: Occurrences?
-            while !Task.isCancelled {
+            await repeatUntilCancelled(pause: .seconds(1)) {
                 let snapshot: ReplicaSnapshot = driver.snapshot
                 let now: WallTime = driver.wall
                 var refusal: String?
@@ -44,7 +44,6 @@ struct WindowService: Service {
                 }
                 let lines: [String] = refusal.map { ["the maintenance windows do not take effect: \($0)"] } ?? []
                 findings.report([Finding(.windowIgnored, lines: lines, names: [findings.member])], from: "windows")
-                do { try await Task.sleep(for: .seconds(1)) } catch { return }
             }
         }
     }

@@ -10,10 +10,7 @@ struct MemoryService: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            while !Task.isCancelled {
-                do { try await Task.sleep(for: Self.interval) } catch { return }
-                malloc_trim(0)
-            }
+            await repeatUntilCancelled(pause: Self.interval, pausesFirst: true) { malloc_trim(0) }
         }
     }
 }

@@ -76,17 +76,12 @@ struct SamplingService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var clocks: ClockWatch = ClockWatch(interval: interval)
-            while !Task.isCancelled {
+            await repeatUntilCancelled(pause: interval) {
                 let snapshot: ReplicaSnapshot = driver.snapshot
                 let isGuess: Bool = snapshot.status.leader == snapshot.status.id && snapshot.agreedTime?.isGuess == true
                 let differing: [Finding] = clocks.findings(in: snapshot.view, isTimeGuessed: isGuess, at: SystemClock.moment().monotonic)
                 inspection.facts.findings.report(differing, from: "clocks")
                 await driver.perform(.sample(await sample()))
-                do {
-                    try await Task.sleep(for: interval)
-                } catch {
-                    return
-                }
             }
         }
     }

@@ -50,7 +50,7 @@ final class PublicLatencyService: Service {
         var asked: Question?
         var pause: Duration = Self.shortestPause
         var due: ContinuousClock.Instant = .now
-        while !Task.isCancelled {
+        await repeatUntilCancelled(pause: Self.shortestPause) {
             let snapshot: ReplicaSnapshot = driver.snapshot
             let view: ClusterHealthView = snapshot.view
             if let wall = view.wallTime, !documents.freshness.isStale(snapshot, at: SystemClock.moment()) {
@@ -71,7 +71,6 @@ final class PublicLatencyService: Service {
             } else {
                 asked = nil
             }
-            do { try await Task.sleep(for: Self.shortestPause) } catch { return }
         }
     }
 

@@ -33,10 +33,7 @@ struct SilenceService: Service {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 for position in alerts.settings.alertmanagers.indices { group.addTask { await read(position) } }
-                while !Task.isCancelled {
-                    await match()
-                    do { try await Task.sleep(for: .seconds(1)) } catch { return }
-                }
+                await repeatUntilCancelled(pause: .seconds(1)) { await match() }
             }
         }
     }
@@ -51,8 +48,8 @@ struct SilenceService: Service {
         let url: String = alerts.settings.alertmanagers[position]
         var client: AlertmanagerClient = AlertmanagerClient(url: url, settings: alerts.settings, timeout: .seconds(10))
         var failures: Int = 0
-        while !Task.isCancelled {
-            do {
+        await repeatUntilCancelled(pause: Self.interval) {
+            do throws(AlertmanagerClient.Failure) {
                 await board.record(try await client.silences(), of: position)
                 failures = 0
             } catch {
@@ -60,7 +57,6 @@ struct SilenceService: Service {
                 failures += 1
                 if failures == Self.lastingFailures { logger.warning("cannot read the silences of \(url): \(error.text)") }
             }
-            do { try await Task.sleep(for: Self.interval) } catch { return }
         }
     }
 }
