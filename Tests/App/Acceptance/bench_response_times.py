@@ -1,6 +1,6 @@
 """Measures what response times cost three nodes with 90 days of history, and times each interface that shows them.
 
-A time is the median of the milliseconds that a client waits. The list is the light one of `LoadedNode`, and the history is random.
+A time is the median of the milliseconds that a client waits. The list is that of `LoadedNode`, and the history is random.
 """
 
 import argparse
@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 import response_files
-from interface_ratios import running
+from interface_ratios import command_cpu, running
 from loaded_node import ALL, GZIP
 from preload import set_clocks, shifting_clocks
 
@@ -79,6 +79,18 @@ def measure(node, options):
     time.sleep(node.settle)
     yield "the same with `quorum_histogram` on every target, ms", node.scrapes()[0]
 
+    request = {"module": "http_2xx", "quorum_method": "POST", "quorum_request_body": json.dumps({"query": "x" * 60})}
+    for kind, entry in [
+        ("plain URLs", lambda number: (f"https://host-{number}.example/", {"module": "http_2xx"})),
+        ("request labels", lambda number: (f"https://host-{number}.example/", request | {"quorum_headers": f"X-Key: {number}\nAccept: */*"})),
+        ("DNS labels", lambda number: (f"host-{number}.example", {"module": "dns_lookup", "quorum_dns_type": "MX",
+                                                                  "quorum_dns_answer": f"10 mail-{number}.example"})),
+    ]:
+        groups = [{"targets": [address], "labels": labels} for address, labels in map(entry, range(node.count))]
+        (node.directory / "new.json").write_text(json.dumps(groups))
+        command = [node.cluster.command[0], "check-config", "--watch.file=new.json", "--storage.path=unused"]
+        yield f"`check-config` with {kind}, ms of CPU", node.median(lambda command=command: command_cpu(node.directory, *command))
+
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
@@ -89,7 +101,7 @@ def main():
     parser.add_argument("--settle", type=int, default=30, help="seconds between a change and the measurements")
     options = parser.parse_args()
     for count in options.targets:
-        with running(count, options, names="abc", is_light=True) as node:
+        with running(count, options, names="abc") as node:
             print(f"| with {count:,} targets | |\n| --- | --- |")
             for row, value in measure(node, options):
                 print(f"| {row} | {value:,.1f} |", flush=True)

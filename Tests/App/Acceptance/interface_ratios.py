@@ -180,9 +180,9 @@ ROWS = ["check-config", *WHILE_UP, *WHILE_DOWN, "entries"]
 
 
 @contextmanager
-def running(count, options, names="a", is_light=False):
+def running(count, options, names="a"):
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
-        node = LoadedNode(stack, Path(folder), options.binary, count, options, names, is_light)
+        node = LoadedNode(stack, Path(folder), options.binary, count, options, names)
         node.wait_for(down=0)
         yield node
 

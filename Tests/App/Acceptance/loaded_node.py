@@ -17,11 +17,8 @@ GZIP = ["--header", "Accept-Encoding: gzip"]
 ALL = "limit=20000"
 
 
-def make_list(count, sites, seed, is_light=False):
-    """The targets in every third rack fail in the outage. In half of those racks the parent fails too.
-
-    A light list has TCP targets that never fail, so that three nodes on one machine leave some CPU for the measured work.
-    """
+def make_list(count, sites, seed):
+    """The targets in every third rack fail in the outage. In half of those racks the parent fails too."""
     chance, groups, rack = random.Random(seed), [], 0
     while len(groups) < count:
         site = sites[rack % len(sites)]
@@ -29,33 +26,44 @@ def make_list(count, sites, seed, is_light=False):
         for slot in range(min(chance.randint(20, 60), count - len(groups))):
             fails = rack % 3 == 1 and (slot > 0 or rack % 2 == 0)
             labels = {"member": f"host-{len(groups)}", "module": "http_2xx", "rack": f"rack-{rack}", "zone": f"zone-{chance.randrange(8)}",
-                      "__scrape_interval__": chance.choice(["15s", "20s", "30s"])}
+                      "__watch_interval__": chance.choice(["15s", "20s", "30s"])}
             labels |= {f"label_{number}": f"value-{chance.randrange(3 ** number + 1)}" for number in range(7)}
             labels |= {"quorum_depends_on": parent} if slot else {"quorum_public": "true", "quorum_title": f"Rack {rack}"}
             labels |= {"quorum_body": "ok"} if chance.random() < 0.1 else {}
             groups.append({"targets": [f"http://{site}/{'weak' if fails else 'firm'}/{chance.randbytes(40).hex()}x"], "labels": labels})
-            if is_light:
-                labels.pop("quorum_body", None)
-                groups[-1] = {"targets": [site], "labels": labels | {"module": "tcp_connect", "__scrape_interval__": "60s"}}
         rack += 1
     return groups
 
 
 class LoadedNode:
-    def __init__(self, stack, directory, binary, count, options, names="a", is_light=False):
+    def __init__(self, stack, directory, binary, count, options, names="a"):
+        """Several nodes probe TCP ports instead of URLs, so that they leave some of one machine's CPU for the measured work."""
         self.directory, self.count, self.runs, self.settle = directory, count, options.runs, options.settle
         # With one address, the kernel would spend most of its time searching for a free local port.
         self.public, *sites = free_addresses(33)
         outage = f"if (-f {directory}/outage) {{ return 503; }}"
         locations = f"location /firm {{ return 200 ok; }} location /weak {{ {outage} return 200 ok; }}"
         start_nginx(stack, directory, ["".join(f"listen {site} backlog=4096; " for site in sites) + locations], connections=8192)
-        self.groups = make_list(count, sites, options.seed, is_light)
+        self.groups = make_list(count, sites, options.seed)
+        self.weak = [group["labels"]["member"] for group in self.groups if "/weak/" in group["targets"][0]]
+        self.weak_server = self.use_ports(stack) if len(names) > 1 else None
         self.write()
         self.alertmanager = Alertmanager(stack, directory / "alertmanager", None, changes={})
         public = [f"--web.public-listen-address={self.public}"] if names == "a" else []
         self.cluster = Cluster(stack, directory, binary, f"--alert.alertmanager={self.alertmanager.url}", "--alert.for=5s", *public,
                                names=names)
         self.cluster.succeed("watch", "apply", "list.json")
+
+    def use_ports(self, stack):
+        """Turns the list into TCP targets, and returns the server of those that fail in the outage."""
+        ports, directory = free_addresses(8), self.directory / "weak"
+        for number, group in enumerate(self.groups):
+            _, _, site, kind, _ = group["targets"][0].split("/")
+            group["targets"] = [ports[number % len(ports)] if kind == "weak" else site]
+            group["labels"].pop("quorum_body", None)
+            group["labels"]["module"] = "tcp_connect"
+        directory.mkdir()
+        return start_nginx(stack, directory, ["".join(f"listen {port} backlog=4096; " for port in ports)], connections=8192)
 
     def write(self):
         (self.directory / "list.json").write_text(json.dumps(self.groups))
@@ -67,11 +75,12 @@ class LoadedNode:
         eventually(check, seconds=300, pause=2)
 
     def begin_outage(self):
-        weak = [group["labels"]["member"] for group in self.groups if "/weak/" in group["targets"][0]]
         # One page waits throughout the outage.
-        self.cluster.succeed("maintenance", "on", weak[-1], "--for", "1h", "--reason", "r")
+        self.cluster.succeed("maintenance", "on", self.weak[-1], "--for", "1h", "--reason", "r")
         (self.directory / "outage").touch()
-        self.wait_for(down=len(weak) - 1)
+        if self.weak_server:
+            self.weak_server.kill()
+        self.wait_for(down=len(self.weak) - 1)
         time.sleep(self.settle)
 
     def fetch(self, path, *options, address=None):

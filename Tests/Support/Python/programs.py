@@ -94,7 +94,7 @@ def start_nginx(stack, directory, servers, connections=512):
     (directory / "nginx.conf").write_text(
         f"daemon off; master_process off; pid nginx.pid; events {{ worker_connections {connections}; }} "
         + f"http {{ access_log off; {temporary} " + " ".join(f"server {{ {server} }}" for server in servers) + "}")
-    start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
+    return start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
 
 
 def cpu_seconds(pid: int) -> float:
