@@ -104,16 +104,20 @@ public struct ResponseCounts: Equatable, Sendable {
         }
     }
 
-    init(from reader: inout PackedReader) {
-        timeouts = UInt32(reader.number(atMost: Int64(UInt32.max)))
-        otherFailures = UInt32(reader.number(atMost: Int64(UInt32.max)))
-        first = UInt8(reader.number(atMost: Int64(Self.buckets.upperBound)))
-        successes = [UInt32](repeating: 0, count: Int(reader.number(atMost: Int64(Self.buckets.upperBound + 1 - Int(first)))))
-        var index: Int = 0
-        while index < successes.count {
+    /// Adds the counts that `pack` has written.
+    mutating func add(from reader: inout PackedReader) {
+        timeouts.increase(by: UInt32(reader.number(atMost: Int64(UInt32.max))))
+        otherFailures.increase(by: UInt32(reader.number(atMost: Int64(UInt32.max))))
+        var bucket: Int = Int(reader.number(atMost: Int64(Self.buckets.upperBound)))
+        let end: Int = bucket + Int(reader.number(atMost: Int64(Self.buckets.upperBound + 1 - bucket)))
+        guard bucket < end else { return }
+        cover(bucket, end - 1)
+        let offset: Int = Int(first)
+        var counts: MutableSpan<UInt32> = successes.mutableSpan
+        while bucket < end {
             let count: Int64 = reader.number(atMost: Int64(UInt32.max))
-            successes[index] = UInt32(count)
-            index += count == 0 ? 1 + Int(reader.number(atMost: Int64(Self.buckets.count))) : 1
+            counts[bucket - offset].increase(by: UInt32(count))
+            bucket += count == 0 ? 1 + Int(reader.number(atMost: Int64(Self.buckets.upperBound))) : 1
         }
     }
 }

@@ -209,7 +209,7 @@ extension ResponseTable {
         for row in Set(slots.lazy.map { $0 / Self.slotsPerRow }).sorted() {
             let first: Slot = row * Self.slotsPerRow
             var all: [ResponseCounts] = [ResponseCounts](repeating: ResponseCounts(), count: Int(Self.slotsPerRow))
-            for period in periods { try forEachSlot(inRow: row, of: period) { all[Int($0 - first)].add($1) } }
+            for period in periods { try add(row: row, of: period, to: &all) }
             for (slot, sum) in zip(first..., all) where wanted.contains(slot) { sums[slot] = sum }
         }
         return sums

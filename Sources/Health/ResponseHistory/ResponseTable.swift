@@ -72,16 +72,15 @@ final class ResponseTable {
 
     func set(_ mark: Mark, to content: [UInt8]) throws { try set(mark.rawValue, to: content) }
 
-    /// Calls `body` for each slot with counts in a row.
+    /// Adds the counts of a row to `sums`, which has one item for each of the row's slots.
     ///
     /// - Parameter row: a slot divided by `slotsPerRow`.
-    func forEachSlot(inRow row: Slot, of period: Period, _ body: (Slot, ResponseCounts) -> Void) throws {
+    func add(row: Slot, of period: Period, to sums: inout [ResponseCounts]) throws {
         var reader: PackedReader = PackedReader(try content(Self.key(row, period)) ?? [])
         while !reader.isAtEnd {
-            let slot: Slot = row * Self.slotsPerRow + Slot(reader.number(atMost: Int64(Self.slotsPerRow - 1)))
-            let counts: ResponseCounts = ResponseCounts(from: &reader)
+            let position: Int = Int(reader.number(atMost: Int64(Self.slotsPerRow - 1)))
+            sums[position].add(from: &reader)
             guard !reader.isDamaged else { throw Damage() }
-            body(slot, counts)
         }
     }
 
@@ -91,7 +90,7 @@ final class ResponseTable {
             try database.run("INSERT OR REPLACE INTO periods (number) VALUES (?)", [.integer(period.number)])
             for row in rows {
                 var sums: [ResponseCounts] = (0..<Self.slotsPerRow).map { counts[row * Self.slotsPerRow + $0] ?? ResponseCounts() }
-                try forEachSlot(inRow: row, of: period) { sums[Int($0 % Self.slotsPerRow)].add($1) }
+                try add(row: row, of: period, to: &sums)
                 var bytes: [UInt8] = []
                 for position in sums.indices where !sums[position].isEmpty {
                     bytes.pack(Int64(position))

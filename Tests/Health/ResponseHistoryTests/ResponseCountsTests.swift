@@ -47,9 +47,11 @@ private func prober(milliseconds: Int, timeouts: UInt32 = 0, refusals: UInt32 = 
             var bytes: [UInt8] = []
             hour.pack(into: &bytes)
             var reader = PackedReader(bytes)
-            let unpacked = ResponseCounts(from: &reader)
+            var unpacked = ResponseCounts()
+            unpacked.add(from: &reader)
             #expect(unpacked == hour && reader.isAtEnd && !reader.isDamaged)
-            sum.add(unpacked)
+            reader = PackedReader(bytes)
+            if seed % 2 == 0 { sum.add(unpacked) } else { sum.add(from: &reader) }
         }
         exact.sort()
         let figures = try #require(sum.figures)
@@ -90,7 +92,8 @@ private func prober(milliseconds: Int, timeouts: UInt32 = 0, refusals: UInt32 = 
         let noise = (0..<Int.random(in: 0...40, using: &random)).map { _ in UInt8.random(in: 0...(seed % 2 == 0 ? 5 : 255), using: &random)
         }
         var reader = PackedReader(noise)
-        var sum = ResponseCounts(from: &reader)
+        var sum = ResponseCounts()
+        sum.add(from: &reader)
         sum.add(.success(.seconds(1)))
         #expect(sum.figures != nil && ResponseQuery(packed: noise).map { ResponseQuery(packed: $0.packed) == $0 } != false)
         #expect(SeriesIndex(packed: noise)?.listed.count ?? 0 <= noise.count)

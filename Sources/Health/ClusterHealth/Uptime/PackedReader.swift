@@ -3,8 +3,8 @@
 ///
 /// The uptime history uses this format in memory as well as on disk, so that a snapshot can copy a target's history without parsing it.
 public struct PackedReader {
-    private let bytes: [UInt8]
-    private(set) var position = 0
+    @usableFromInline let bytes: [UInt8]
+    @usableFromInline var position: Int = 0
     public private(set) var isDamaged = false
 
     /// The greatest number that can be packed. It takes 7 bytes of 7 bits, and is 17,000 years in milliseconds.
@@ -14,7 +14,14 @@ public struct PackedReader {
 
     public var isAtEnd: Bool { position == bytes.count }
 
-    public mutating func number(atMost limit: Int64 = maximum) -> Int64 {
+    /// Most numbers take one byte, and a report of response times reads millions of them.
+    @inlinable public mutating func number(atMost limit: Int64 = maximum) -> Int64 {
+        guard position < bytes.count, bytes[position] < 0x80, Int64(bytes[position]) <= limit else { return longNumber(atMost: limit) }
+        position += 1
+        return Int64(bytes[position - 1])
+    }
+
+    @usableFromInline mutating func longNumber(atMost limit: Int64) -> Int64 {
         var value: Int64 = 0
         var shift: Int64 = 0
         while position < bytes.count, shift < 49 {
