@@ -82,7 +82,7 @@ def measure(node, options):
     request = {"module": "http_2xx", "quorum_method": "POST", "quorum_request_body": json.dumps({"query": "x" * 60})}
     for kind, entry in [
         ("plain URLs", lambda number: (f"https://host-{number}.example/", {"module": "http_2xx"})),
-        ("request labels", lambda number: (f"https://host-{number}.example/", request | {"quorum_headers": f"X-Key: {number}\nAccept: */*"})),
+        ("request labels", lambda number: (f"https://host-{number}.example/", request | {"quorum_headers": f"X-Key: {number}\nA: b"})),
         ("DNS labels", lambda number: (f"host-{number}.example", {"module": "dns_lookup", "quorum_dns_type": "MX",
                                                                   "quorum_dns_answer": f"10 mail-{number}.example"})),
     ]:
