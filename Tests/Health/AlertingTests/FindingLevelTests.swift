@@ -5,8 +5,7 @@ import Testing
 @testable import Findings
 
 @Suite struct FindingLevelTests {
-    /// Every peer can take over today's findings, so the test invents a later level.
-    @Test(arguments: [FeatureLevel.own, FeatureLevel.own + 1]) func aNewKindIsPostedOnlyWhileAllMembersKnowIt(level: UInt32) {
+    @Test(arguments: [FeatureLevel.oldestPeer, FeatureLevel.own]) func aNewKindIsPostedOnlyWhileAllMembersKnowIt(level: UInt32) {
         var member = MemberRow(name: "a", role: .voter, address: "a:10311", webURL: "")
         member.sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
         var rows = NodeMap<MemberRow>()
@@ -16,12 +15,11 @@ import Testing
             membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: rows,
             clusterTime: ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: 1), transitions: [],
             links: NodeMap<ObserverReport>(), targetSet: TargetSet())
-        var row: FindingRow = Finding(.secretPublished).row
-        #expect(row.isPosted(in: view))
+        #expect(Finding(.secretPublished).row.isPosted(in: view))
 
-        row.postedFrom = FeatureLevel.own + 1
+        let row: FindingRow = Finding(.responseTimesDamaged, of: "a").row
         let posting = DueAlert.Posting(isOptional: true, level: row.postedFrom)
-        let isKnown: Bool = level > FeatureLevel.own
+        let isKnown: Bool = level > FeatureLevel.oldestPeer
         #expect(row.isPosted(in: view) == isKnown)
         #expect(posting.applies(in: view, sendsWarnings: true) == isKnown)
     }
