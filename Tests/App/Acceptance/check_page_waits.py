@@ -1,6 +1,7 @@
 """No wait loses a page, and none ends too early. For `make test-page-waits`.
 
 The nodes and the Alertmanager keep their default times, so the stories mostly wait. All that are selected begin at once, each on a thread.
+SiteStoryTests has further stories in virtual time.
 """
 
 # What an edit during an outage does to the page:
@@ -18,7 +19,6 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import ExitStack
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -92,21 +92,21 @@ class Site:
         self.monitoring = monitoring
         self.cluster = monitoring.cluster
         self.team = team
-        self.gateway, self.database = Target(monitoring.stack), Target(monitoring.stack)
+        self.gateway = Target(monitoring.stack)
         self.rack = Rack(monitoring.stack, free_addresses(1)[0])
 
     def full(self, name: str) -> str:
         return f"{self.team}-{name}"
 
-    def add(self, names: list[str], interval: str = "5s", address: str | None = None, parent: str | None = "gateway") -> list[str]:
-        labels = {"team": self.team, "module": "tcp" if address else "http", "__watch_interval__": interval}
+    def add(self, names: list[str], address: str | None = None, parent: str | None = "gateway") -> list[str]:
+        labels = {"team": self.team, "module": "tcp" if address else "http", "__watch_interval__": "5s"}
         labels |= {"quorum_depends_on": self.full(parent)} if parent else {}
         self.monitoring.add([{"targets": [address or f"http://{self.rack.address}/{name}"], "labels": labels | {"member": self.full(name)}}
                              for name in names])
         return names
 
-    def begin(self, names: list[str], gateway_interval: str = "5s") -> None:
-        self.add(["gateway"], gateway_interval, self.gateway.address, parent=None)
+    def begin(self, names: list[str]) -> None:
+        self.add(["gateway"], self.gateway.address, parent=None)
         self.wait_for("up", ["gateway", *names])
 
     def switch_off(self) -> None:
@@ -121,10 +121,10 @@ class Site:
         targets = self.cluster.targets()
         return [targets.get(self.full(name), {}).get("state", "missing") for name in names]
 
-    def wait_for(self, state: str, names: list[str], seconds: int = 120) -> None:
+    def wait_for(self, state: str, names: list[str]) -> None:
         def check() -> None:
             assert self.states(names) == [state] * len(names)
-        eventually(check, seconds, pause=3)
+        eventually(check, pause=3)
 
     def received(self, alert_name: str) -> list[dict[str, Any]]:
         """Each alert that fired in a notification, with the key of its route and group."""
@@ -139,14 +139,6 @@ class Site:
         def check() -> None:
             assert self.notified(alert_name) == sorted(names), f"{alert_name} has come for {self.notified(alert_name)}, not {names}"
         eventually(check, seconds, pause=1)
-
-    def expect_no_more_pages(self, names: list[str]) -> None:
-        time.sleep(PAGING_SECONDS)
-        self.expect(PAGE, names, seconds=0)
-
-
-def numbered(stem: str, count: int) -> list[str]:
-    return [f"{stem}{number}" for number in range(count)]
 
 
 def a_silenced_gateway_lowers_pages_to_warnings(site: Site) -> None:
@@ -165,82 +157,6 @@ def a_silenced_gateway_lowers_pages_to_warnings(site: Site) -> None:
     site.switch_on()
     site.expect(PAGE, ["gateway", "db"])
     assert [alert for alert in site.monitoring.alertmanager.alerts(WARNING) if alert["labels"]["team"] == site.team] == []
-
-
-def a_flapping_gateway_mutes_nobody(site: Site) -> None:
-    site.begin(site.add(["db"]))
-    site.rack.kill()
-    for _ in range(PROMISED_SECONDS // 120):
-        site.gateway.kill()
-        time.sleep(100)
-        if "db" in site.notified(PAGE) + site.notified(WARNING):
-            return
-        site.gateway.start()
-        time.sleep(20)
-    pytest.fail("nobody has heard of db")
-
-
-def targets_that_have_worked_without_their_gateway_page(site: Site) -> None:
-    site.begin(site.add(["db"], address=site.database.address) + site.add(["web"]))
-    site.gateway.kill()
-    site.wait_for("down", ["gateway"])
-    time.sleep(120)
-    site.database.kill()
-    site.rack.failing.add("web")
-    site.expect(PAGE, ["gateway", "db", "web"])
-
-
-def targets_that_have_never_worked_without_their_gateway_wait(site: Site) -> None:
-    names = site.add(numbered("rare", 8), "8m")
-    site.begin(names)
-    site.switch_off()
-    time.sleep(330)
-    site.wait_for("down", names + site.add(["new"]), seconds=240)
-    site.expect_no_more_pages(["gateway"])
-
-
-def a_gateway_that_is_seldom_probed_pages_alone(site: Site, interval: str, gateway_interval: str) -> None:
-    names = site.add(numbered("db", 8), interval)
-    site.begin(names, gateway_interval)
-    time.sleep(60)
-    site.switch_off()
-    site.wait_for("down", names)
-    site.expect_no_more_pages(["gateway"])
-
-
-def healthy_targets_do_not_page_after_a_short_loss_of_their_gateway(site: Site) -> None:
-    names = site.add(numbered("db", 8), "64s") + site.add(numbered("web", 8), "2m")
-    site.begin(names)
-    time.sleep(120)
-    site.switch_off()
-    time.sleep(25)
-    assert "down" in site.states(names)
-    site.switch_on()
-    time.sleep(PAGING_SECONDS)
-    assert set(site.notified()) <= {"gateway"}, site.notified()
-    site.wait_for("up", names, seconds=0)
-
-
-def an_hourly_target_returns_with_its_gateway(site: Site) -> None:
-    site.begin([])
-    site.switch_off()
-    site.wait_for("down", site.add(["hourly"], "1h"))
-    site.expect(PAGE, ["gateway"])
-    site.switch_on()
-    time.sleep(300)
-    site.expect_no_more_pages(["gateway"])
-    site.wait_for("up", ["hourly"], seconds=0)
-
-
-def a_gateway_in_maintenance_withholds_pages(site: Site) -> None:
-    names = site.add(["db", "mail", "web"])
-    site.begin(names)
-    said = site.cluster.succeed("maintenance", "on", site.full("gateway"), "--for=2h", "--reason=new power supply")
-    site.switch_off()
-    site.expect_no_more_pages([])
-    assert "3 targets" in said
-    site.expect(WARNING, names, PROMISED_SECONDS - PAGING_SECONDS)
-    assert all("maintenance" in alert["annotations"]["summary"] for alert in site.received(WARNING)) and site.notified() == []
 
 
 def a_member_that_cannot_start_after_a_crash_pages_after_the_usual_hold(site: Site) -> None:
@@ -269,76 +185,12 @@ def a_member_that_keeps_rebooting_pages(site: Site) -> None:
         time.sleep(30)
 
 
-def a_second_name_pages_when_the_first_goes_into_maintenance(site: Site) -> None:
-    site.begin(site.add(["db"], address=site.database.address))
-    site.database.kill()
-    site.expect(PAGE, ["db"])
-    site.wait_for("down", site.add(["second"], address=site.database.address, parent=None))
-    site.expect_no_more_pages(["db"])
-    site.cluster.succeed("maintenance", "on", site.full("db"), "--for=2h", "--reason=renamed")
-    site.expect(PAGE, ["db", "second"])
-
-
-def a_repair_within_the_hold_pages_nobody(site: Site, interval: str) -> None:
-    names = site.add([*numbered("web", 6), "dead"], interval, parent=None)
-    site.wait_for("up", names)
-    site.rack.failing.update(names)
-    verdicts: dict[str, float] = {}
-
-    def repair() -> None:
-        for name, state in zip(names[:-1], site.states(names[:-1]), strict=True):
-            if state == "down" and time.monotonic() > verdicts.setdefault(name, time.monotonic()) + 12:
-                site.rack.failing.discard(name)
-        assert site.rack.failing == {"dead"}
-    eventually(repair, seconds=420, pause=1)
-    site.expect(PAGE, ["dead"], seconds=300)
-    site.expect_no_more_pages(["dead"])
-
-
-def services_that_start_after_their_host_do_not_page(site: Site) -> None:
-    names = site.add(numbered("web", 4), "65s") + site.add(numbered("db", 4), "301s")
-    site.begin(names)
-    site.switch_off()
-    site.wait_for("down", names, seconds=420)
-    site.gateway.start()
-    time.sleep(20)
-    site.rack.start()
-    site.expect_no_more_pages(["gateway"])
-
-
-def an_hourly_gateway_does_not_page_after_a_short_loss(site: Site) -> None:
-    """The probe that `db` has asked for takes the gateway down, when `db` has recovered and asks no more."""
-    site.begin(site.add(["db"], "1s"), gateway_interval="1h")
-    site.switch_off()
-    site.wait_for("down", ["db"])
-    site.rack.start()
-    site.wait_for("down", ["gateway"])
-    site.gateway.start()
-    site.expect_no_more_pages([])
-
-
 # These share five nodes, on which no other target changes.
 QUIET: dict[str, Callable[[Site], None]] = {
     "crash": a_member_that_cannot_start_after_a_crash_pages_after_the_usual_hold,
     "reboots": a_member_that_keeps_rebooting_pages,
-    "second-name": a_second_name_pages_when_the_first_goes_into_maintenance,
 }
-# Targets with equal intervals are spread over that time. So a story that needs its own to be spread has an interval of its own.
-STORIES: dict[str, Callable[[Site], None]] = QUIET | {
-    "silenced": a_silenced_gateway_lowers_pages_to_warnings,
-    "flapping": a_flapping_gateway_mutes_nobody,
-    "worked": targets_that_have_worked_without_their_gateway_page,
-    "never-worked": targets_that_have_never_worked_without_their_gateway_wait,
-    "minutely": partial(a_gateway_that_is_seldom_probed_pages_alone, interval="61s", gateway_interval="61s"),
-    "hourly-gateway": partial(a_gateway_that_is_seldom_probed_pages_alone, interval="63s", gateway_interval="1h"),
-    "short-loss": healthy_targets_do_not_page_after_a_short_loss_of_their_gateway,
-    "hourly-target": an_hourly_target_returns_with_its_gateway,
-    "repair": partial(a_repair_within_the_hold_pages_nobody, interval="64s"),
-    "rare-repair": partial(a_repair_within_the_hold_pages_nobody, interval="181s"),
-    "late-services": services_that_start_after_their_host_do_not_page,
-    "brief-gateway": an_hourly_gateway_does_not_page_after_a_short_loss,
-    "maintenance": a_gateway_in_maintenance_withholds_pages,
-}
+STORIES: dict[str, Callable[[Site], None]] = QUIET | {"silenced": a_silenced_gateway_lowers_pages_to_warnings}
 
 
 @pytest.fixture(scope="module")
