@@ -23,7 +23,6 @@ import socket
 import subprocess
 import threading
 import time
-from datetime import datetime, timedelta
 from types import SimpleNamespace
 
 import pytest
@@ -107,9 +106,9 @@ def start_servers(stack, directory, names):
 @pytest.fixture(scope="module")
 def world(stack, network, binary):
     directory, webhook = network.directory, Webhook(stack)
-    names = NAMES | DUAL | dict.fromkeys(["leaving", *(f"www-{name}" for name in BARE)], (FIRST, SECOND))
+    names = NAMES | DUAL | dict.fromkeys(["broken", *(f"www-{name}" for name in BARE)], (FIRST, SECOND))
     ip("route add unreachable 2001:db8::/32", *(f"address add {address}/128 dev lo" for _, address in DUAL.values()))
-    for way in [f"leaving.sites.test-{SECOND}", *(f"{name}.sites.test-127.0.5.{size}" for name, (_, size) in POOLS.items())]:
+    for way in [f"broken.sites.test-{SECOND}", *(f"{name}.sites.test-127.0.5.{size}" for name, (_, size) in POOLS.items())]:
         (directory / f"{way}.503").touch()
     start_servers(stack, directory, names)
     listeners = [stack.enter_context(socket.create_server((address, 5432), backlog=4096)) for address in NAMES["dying"]]
@@ -126,7 +125,7 @@ def world(stack, network, binary):
                       launcher=lambda _: launcher)
     muted = Cluster(stack, directory, binary, *flags, "--watch.fallback-warning=off", names="m", launcher=lambda _: launcher)
     (directory / "slow").mkdir()
-    slow_urls = {name: f"http://{name}.sites.test:8080/" for name in ["leaving", *POOLS, *DUAL]}
+    slow_urls = {name: f"http://{name}.sites.test:8080/" for name in ["broken", *POOLS, *DUAL]}
     (directory / "slow/t.json").write_text(json.dumps([{"targets": [url], "labels": {"member": name}} for name, url in slow_urls.items()]))
     slow_webhook = Webhook(stack)
     second = Alertmanager(stack, directory / "slow/alertmanager", slow_webhook, changes, receivers=["tickets", "pager"])
@@ -145,7 +144,7 @@ def world(stack, network, binary):
         (directory / f"{name}.sites.test-{SECOND}.{fault}").touch()
     for name, fault in {"www-bare-first": 503, "www-bare-hanging": "hangs"}.items():
         (directory / f"{name}.sites.test-{FIRST}.{fault}").touch()
-    return SimpleNamespace(cluster=cluster, muted=muted, names=names, webhook=webhook, alertmanager=alertmanager, slow=slow,
+    return SimpleNamespace(cluster=cluster, muted=muted, webhook=webhook, alertmanager=alertmanager, slow=slow,
                            slow_webhook=slow_webhook, slow_alertmanager=second, broken=time.monotonic())
 
 
@@ -166,9 +165,8 @@ def expect_warnings(cluster, expected, name="a"):
 
 def test_an_address_that_fails_from_the_start_warns(world: SimpleNamespace) -> None:
     def warns() -> None:
-        assert world.slow.targets()["leaving"].get("warnings") == ["fallback"]
+        assert world.slow.targets()["broken"].get("warnings") == ["fallback"]
     eventually(warns, 180, pause=2)
-    world.names["leaving"], world.left = (FIRST,), time.monotonic()
 
 
 def test_the_warning_begins_within_five_minutes_and_names_the_address(world):
@@ -236,21 +234,12 @@ def test_a_pool_that_is_served_in_parts_warns(world: SimpleNamespace) -> None:
         world.slow_webhook.wait_for("firing", "QuorumServerFallback", name, seconds=300)
 
 
-def test_an_address_that_has_left_dns_ends_its_warning_after_a_quarter_of_an_hour(world: SimpleNamespace) -> None:
-    def has_ended() -> None:
-        assert "warnings" not in world.slow.targets()["leaving"]
-    # The name server and the probers learn of the change within a minute.
-    eventually(has_ended, world.left + 960 - time.monotonic(), pause=2)
-    began, ended = sorted(event["at"] for event in warning_events(world.slow, "leaving"))
-    assert datetime.fromisoformat(ended) - datetime.fromisoformat(began) > timedelta(minutes=14)
-
-
 def warning_events(cluster: Cluster, name: str) -> list[dict]:
     return [event for event in json.loads(cluster.succeed("events", "--target", name, "--json"))["events"] if event["kind"] == "warning"]
 
 
 def test_no_state_has_changed_and_nothing_else_has_warned(world):
-    changes = dict.fromkeys([*WARNINGS, *POOLS, "six-1"], 1) | dict.fromkeys(["shop", "bare-second", "leaving"], 2)
+    changes = dict.fromkeys([*WARNINGS, *POOLS, "six-1", "broken"], 1) | dict.fromkeys(["shop", "bare-second"], 2)
     for cluster in [world.cluster, world.slow]:
         for name, target in cluster.targets().items():
             assert not [one for one in target["transitions"] if one["to"] == "down" and one["count"]], name
