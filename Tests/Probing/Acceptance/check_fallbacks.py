@@ -60,7 +60,7 @@ NGINX = """daemon off; master_process off; pid nginx.pid; events {} http { acces
     server { listen 127.0.2.1:80; listen 127.0.2.2:80; listen 8080; listen [::]:8080;
         set $way $host-$server_addr; set $asked $host-$http_accept_encoding;
         location /never { proxy_pass http://127.0.0.1:81; }
-        location /late { proxy_pass http://127.0.0.1:81; proxy_read_timeout 4s; error_page 504 =200 /nginx.pid; }
+        location /late { proxy_pass http://127.0.0.1:81; proxy_read_timeout 3s; error_page 504 =200 /nginx.pid; }
         location = / {
             if ($host ~ ^bare-) { return 301 http://www-$host/; }
             if (-f $document_root/$way.503) { return 503; }
