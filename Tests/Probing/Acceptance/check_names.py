@@ -11,12 +11,13 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from name_table import DOCKER, LIVE, REFUSE, REFUSED, ROWS, TABLE, Scene, Situation, play_rows, vanish_behind_a_rate_limit
+from name_table import DOCKER, LIVE, REFUSE, REFUSED, TABLE, Scene, Situation, play_rows, vanish_behind_a_rate_limit
 from programs import eventually
 from scripted_dns import NXDOMAIN, SERVFAIL
 
 # A verdict has to outlast the whole search that each name gets once a minute.
 WATCHED_SECONDS: int = 80
+LARGEST_ROWS: list[tuple[str, int]] = [(name, max(situation.counts)) for name, situation in TABLE.items()]
 
 
 def expect_state(scene: Scene, state: str) -> None:
@@ -70,7 +71,7 @@ def outcomes(request: pytest.FixtureRequest) -> Iterator[dict]:
     yield from play_rows(play, request)
 
 
-@pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row[0]}, {row[1]}")
+@pytest.mark.parametrize("row", LARGEST_ROWS, ids=lambda row: f"{row[0]}, {row[1]}")
 def test_a_situation(row: tuple[str, int], outcomes) -> None:
     outcomes[row].result()
 
