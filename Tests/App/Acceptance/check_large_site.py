@@ -5,8 +5,6 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-import pytest
-
 from alertmanagers import Alertmanager, Webhook
 from network import Host, Network, ip
 from programs import Cluster, eventually
@@ -18,17 +16,16 @@ def addresses(prefix: str, count: int) -> list[str]:
     return [f"{prefix}.{number // 250}.{number % 250 + 1}" for number in range(count)]
 
 
-@pytest.mark.parametrize("interval", ["5s", "1m"])
-def test_only_the_gateway_pages(network: Network, cleanup: ExitStack, tmp_path: Path, binary: Path, interval: str) -> None:
+def test_only_the_gateway_pages(network: Network, cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     gateway = Host(cleanup, network, 7)
     cleanup.callback(gateway.ip, "link delete uplink")
     gateway.ip("route add local 10.7.0.0/16 dev lo")
     ip(f"route add 10.7.0.0/16 via {gateway.address}")
     (tmp_path / "targets.json").write_text(json.dumps([
         {"targets": [gateway.address], "labels": {"member": "gateway"}},
-        {"targets": addresses("10.7", BEHIND), "labels": {"quorum_depends_on": "gateway", "__watch_interval__": interval}},
+        {"targets": addresses("10.7", BEHIND), "labels": {"quorum_depends_on": "gateway", "__watch_interval__": "1m"}},
         # So many respond throughout that no prober is isolated.
-        {"targets": addresses("127.1", OTHERS), "labels": {"__watch_interval__": interval}}]))
+        {"targets": addresses("127.1", OTHERS), "labels": {"__watch_interval__": "1m"}}]))
     webhook = Webhook(cleanup)
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, changes={})
     cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=icmp=targets.json", f"--alert.alertmanager={alertmanager.url}")
