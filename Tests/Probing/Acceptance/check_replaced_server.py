@@ -6,9 +6,9 @@
 
 import json
 
+from check_connection_table import RoomyServer, handle
 from programs import Cluster, eventually, serve
 from sites import Sites
-from test_connection_table import RoomyServer, handle
 
 
 def test_fifty_servers_that_begin_to_greet_between_two_probes_can_soon_write_their_greeting(cleanup, tmp_path, binary):

@@ -49,7 +49,7 @@ struct SubjectNode {
         "events.retention": "test_events.py", "events.max-mib": "test_events.py", "events.responses": "test_events.py",
         "watch.follow-redirects": "test_checks.py", "watch.protect": "test_stale_lists.py", "setup.version": "test_drift.py",
         "setup.container": "check_docker_machines.py",
-        "setup.certificate": "test_drift.py", "watch.reset-connections": "test_connection_table.py",
+        "setup.certificate": "test_drift.py", "watch.reset-connections": "check_connection_table.py",
         "web.public-listen-address": "test_public_page.py", "web.public-name": "test_public_page.py",
         "web.public-link": "test_public_page.py", "web.public-logo": "test_public_page.py", "web.public-degraded": "test_public_page.py",
         "web.public-latency": "test_public_latency.py",
