@@ -51,7 +51,7 @@ lint: linters
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
-EVERYDAY := demo test test-all test-some lint build package image docs dashboard check-release
+EVERYDAY := demo test test-all test-some lint build package image docs dashboard check-release check-platforms
 
 help:
 	@$(MAKE) --no-print-directory help-all | grep $(foreach target,$(EVERYDAY),-e '^  $(target) ')
@@ -65,3 +65,4 @@ help-all:
 
 # A file comes after those whose variables it names as prerequisites.
 include $(addprefix make/,tools.mk packages.mk tests.mk faults.mk release.mk docker.mk kubernetes.mk arm64.mk benchmarks.mk generated.mk)
+include make/checks.mk

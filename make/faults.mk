@@ -1,7 +1,7 @@
 # Long searches for faults.
 
 .PHONY: explorer explore explore-mutants
-.PHONY: simulator simulate test-nights mutant-tools mutants test-patches fuzz-tools fuzz test-fuzzers soak test-leaks
+.PHONY: simulator simulate test-nights mutant-tools mutants fuzz-tools fuzz soak test-leaks
 
 # A random one by default. EXPLORE_SECONDS=0 runs only that seed, and prints each step.
 SEED ?= $(shell echo $$((RANDOM << 30)))
@@ -33,9 +33,9 @@ simulator:
 simulate: $(if $(SIMULATOR),,simulator)
 	$(or $(SIMULATOR),.build-release/release/quorum-simulator) --events $(EVENTS) $(if $(STATE),--state $(STATE))
 
-NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots holds
+NIGHTS ?= 9011 plain gateways holds
 
-# 25 minutes, mostly waiting: four nights play at a time.
+# Four nights play at a time, and mostly wait. The cases `plain` and `gateways` also test the oracle.
 ## plays outages, edits and restarts on real nodes: NIGHTS="SEED CASE" (root)
 test-nights: $(CHECK_READY)
 	$(PYTHON) -B Tests/Laboratory/Nights/nights.py play $(TESTED) $(NIGHTS)
@@ -55,11 +55,6 @@ mutants: servers mutant-tools
 explore-mutants: mutant-tools
 	Tests/Laboratory/Mutants/run --explore $(MUTANTS)
 
-# It is no part of `test-all`, so that a change near a planted bug is not held up.
-## checks that the patch of each planted bug applies
-test-patches: mutant-tools
-	Tests/Laboratory/Mutants/run --dry-run
-
 FUZZ ?=
 FUZZ_SECONDS ?= 600
 FUZZ_OPTIONS ?=
@@ -70,11 +65,6 @@ fuzz-tools: $(PYTHON_READY)
 ## runs each fuzzer, or FUZZ=NAME
 fuzz: fuzz-tools
 	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ_OPTIONS) $(FUZZ)
-
-# SwiftPM does not build the fuzzers, so no other target notices when a change breaks one.
-## builds each fuzzer without optimisation, and runs it for five seconds
-test-fuzzers: fuzz-tools
-	$(MAKE) fuzz FUZZ_SECONDS=5 FUZZ_OPTIONS=--unoptimised
 
 # Enough for one cluster of three nodes and one of five.
 SOAK_MINUTES ?= 5

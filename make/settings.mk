@@ -63,13 +63,14 @@ BINARY ?=
 PROGRAM = $(or $(BINARY),.build-release/release/quorum-exporter)
 PROGRAM_READY := $(if $(BINARY),,build)
 
-# The program of a suite that needs no optimised one. `check-release` sets RELEASE_CHECK, so that all its suites test the release program.
+# The program of a suite that needs no optimised one. The two checks set RELEASE_CHECK, so that all their suites test the release program.
 RELEASE_CHECK ?=
 TESTED = $(if $(BINARY)$(RELEASE_CHECK),$(PROGRAM),$(DEBUG)/quorum-exporter)
 TESTED_READY := $(if $(BINARY)$(RELEASE_CHECK),$(PROGRAM_READY),quick-program)
 
-# Runs Python's tests on that program. The second variable has its prerequisites.
-CHECK = $(PYTHON) -B -m pytest -q --tb=short --binary=$(TESTED)
+# Runs Python's tests on that program. CHECK_READY has its prerequisites.
+# pytest keeps the directories of its last three runs, so a check's later suites would delete the nodes' logs of a failed one.
+CHECK = $(PYTHON) -B -m pytest -q --tb=short --durations=10 --binary=$(TESTED) $(if $(RELEASE_CHECK),-o tmp_path_retention_count=20)
 CHECK_READY := test-tools $(PYTHON_READY) $(TESTED_READY)
 
 # Runs `swift build` with these arguments. It prints warnings, errors and progress: in place on a terminal, else at most every 5 s.

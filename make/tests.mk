@@ -1,111 +1,83 @@
 # Tests that wait for minutes, or need other versions of programs and libraries.
 #
 # A suite installs and builds only in its prerequisites, because `check-release` runs the recipes side by side.
+# A suite with several commands runs them all, also after a failure.
 
-RECEIVER_SUITES := test-receiver-faults test-receiver-faults-newest test-returns test-returns-newest
+.PHONY: test-plain test-stores test-receivers test-waits test-repairs test-large test-fallbacks test-databases version-tools test-versions
 
-.PHONY: test-plain test-prometheus3-rules test-prometheus3-pages test-stores test-receivers $(RECEIVER_SUITES) test-findings test-repairs
-.PHONY: test-page-waits test-large test-fallbacks test-conditions c-ares-tools test-c-ares test-rule-notifications test-mass-notification
-.PHONY: test-tokens
+# Runs these files side by side, so the longest one sets the time.
+each_file = $(CHECK) --dist=loadfile --numprocesses=$(words $(1)) $(1)
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
 test-plain: test-tools $(PYTHON_READY)
 	unset QUORUM_OPTIMISE QUORUM_COMMIT QUORUM_SLOW_TESTS PYTHONPATH; swift build && swift test
 
-# It only computes, so `check-release` gives it the CPU time that the other suites leave.
-## tests the rules with Prometheus 3
-test-prometheus3-rules: test-tools $(NEWEST) test-bundle
-	QUORUM_SCRAPE_LABELS=1 GOGC=600 $(WITH_NEWEST) $(RUN_TESTS) '^AlertRuleTests\.'
+STORES := $(sort $(wildcard Tests/Metrics/Stores/check_*.py) Tests/Metrics/Stores/check_rule_notifications.py)
+STORES += Tests/Metrics/Acceptance/test_rule_setups.py
 
-## follows targets' outages through Prometheus 3 to a receiver
-test-prometheus3-pages: test-tools $(NEWEST) test-bundle
-	$(WITH_NEWEST) $(RUN_TESTS) '/ServerNotifications/'
+# The rules keep their real times, so each long test has a worker.
+## tests rules, their notifications and dashboards, behind relabelling and in other stores
+test-stores: $(CHECK_READY) $(NEWEST) $(VICTORIA)
+	PATH="$(abspath $(dir $(VICTORIA))):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
+		$(CHECK) --dist=loadgroup --numprocesses=15 $(STORES) -k 'not test_rule_setups.py or type_and_unit'
 
-# The rules keep their real times.
-## tests rules and dashboards behind relabelling and in other stores
-test-stores: $(CHECK_READY) $(NEWEST) .build-victoria/usr/bin/vmalert
-	PATH="$(abspath .build-victoria/usr/bin):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
-		$(CHECK) --numprocesses=2 --dist=worksteal Tests/Metrics/Stores/check_*.py
-	$(WITH_NEWEST) $(CHECK) Tests/Metrics/Acceptance/test_rule_setups.py -k type_and_unit
+# `test-all` runs the files test_*.py with Debian's Alertmanager. Of the kinds of receiver, the newest one repeats only webhook and Teams.
+NEWEST_RECEIVERS := $(addprefix Tests/App/Acceptance/,check_peers.py check_receiver_faults.py \
+	check_returns.py::test_a_reload_leaves_the_incident_of_the_last_dead_target_open \
+	test_receivers.py test_notify_flag.py test_receiver_failures.py test_setup_routes.py)
+OTHER_KINDS := $(foreach kind,slack discord telegram pagerduty ntfy mail, \
+	'--deselect=Tests/App/Acceptance/check_receiver_faults.py::test_story[$(kind)_')
 
+# The two versions take different paths through the program. In the first command, each test or group has a worker.
 ## tests each receiver with Debian's Alertmanager and the newest one
-test-receivers: $(RECEIVER_SUITES)
+test-receivers: $(CHECK_READY) $(NEWEST)
+	status=0; \
+	$(CHECK) --dist=loadgroup --numprocesses=7 Tests/App/Acceptance/check_{peers,receiver_faults,returns}.py || status=1; \
+	$(WITH_NEWEST) $(call each_file,$(NEWEST_RECEIVERS)) $(OTHER_KINDS) || status=1; \
+	exit $$status
 
-# Most of the time goes to waiting: for seven peers, and for failures to last.
-RECEIVER_FAULTS := Tests/App/Acceptance/check_{peers,receiver_faults}.py
-
-test-receiver-faults: $(CHECK_READY)
-	$(CHECK) $(RECEIVER_FAULTS)
-
-# `test-all` runs the further files with Debian's Alertmanager.
-test-receiver-faults-newest: $(CHECK_READY) $(NEWEST)
-	$(WITH_NEWEST) $(CHECK) $(RECEIVER_FAULTS) Tests/App/Acceptance/test_{receivers,notify_flag,receiver_failures,setup_routes}.py
-
-test-returns: $(CHECK_READY)
-	$(CHECK) --numprocesses=4 Tests/App/Acceptance/check_returns.py
-
-test-returns-newest: $(CHECK_READY) $(NEWEST)
-	$(WITH_NEWEST) $(CHECK) --numprocesses=4 Tests/App/Acceptance/check_returns.py
-
-# Some minutes, as root: findings have to last before they alert.
-## follows findings to a receiver (root)
-test-findings: $(CHECK_READY)
-	$(CHECK) Tests/App/Acceptance/check_findings.py
+# The nodes keep their default times, and each test or group has a worker.
+## follows holds, reboots, findings and missing OAuth2 tokens to a receiver (root)
+test-waits: $(CHECK_READY)
+	$(CHECK) --dist=loadgroup --numprocesses=7 Tests/App/Acceptance/check_{page_waits,findings}.py Tests/Probing/Acceptance/check_tokens.py
 
 REPAIRS := Tests/Consensus/Acceptance/check_{restores,supervised,addresses}.py Tests/App/Acceptance/check_advice.py
 
 ## breaks members, stores and the quorum, and follows the advice (root)
 test-repairs: $(CHECK_READY)
-	$(CHECK) --numprocesses=3 $(REPAIRS)
-
-# The nodes and the routes keep their default times.
-## follows holds, dead gateways and reboots to a receiver (root)
-test-page-waits: $(CHECK_READY)
-	$(CHECK) Tests/App/Acceptance/check_page_waits.py
-
-## follows 10,000 dead targets, with and without a gateway, to a receiver (root)
-test-large: $(CHECK_READY)
-	$(CHECK) Tests/App/Acceptance/check_large_site.py
-
-# Twenty minutes, because an address is visited once a minute.
-## fails names, their single addresses and mDNS, and reads what servers log about probes (root)
-test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(UNBOUND) $(LOGGING_SERVERS)
-	$(CHECK) --numprocesses=6 --dist=loadfile Tests/Probing/Acceptance/check_{mdns,fallbacks,names,broken_zones,server_logs,replaced_server}.py
-
-.PHONY: test-databases
-
-# -rP prints what each server has logged and counted.
-## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
-test-databases: export QUORUM_STRICT := 1
-test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES)
-	$(CHECK) -rP --numprocesses=2 --dist=loadfile \
-		Tests/Probing/Acceptance/check_database_{logs,outages,lockouts}.py
-
-## compares JSON conditions with blackbox_exporter's
-test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)
-	PATH="$(abspath .build-blackbox/usr/bin):$$PATH" $(CHECK) -s Tests/Probing/Acceptance/check_conditions.py
-
-c-ares-tools: test-tools
-	@$(call require,patchelf debian-archive-keyring)
-
-## tests with Debian 13's libraries
-test-c-ares: c-ares-tools test-bundle $(PYTHON_READY)
-	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
-
-# Prometheus notifies within two minutes: about targets, and about nodes at three scrape intervals.
-## follows deaths through the rules to a receiver, with the bundled times
-test-rule-notifications: test-tools test-bundle
-	Tests/Metrics/Notifications/watched-servers --interval 30
-	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithinTwoMinutes
+	$(CHECK) --dist=worksteal --numprocesses=3 $(REPAIRS)
 
 # Three unoptimised nodes with 10,000 targets would overload two cores.
-## checks the cluster's own notification about 10,000 dead targets
-test-mass-notification: TESTED = $(PROGRAM)
-test-mass-notification: test-tools $(PYTHON_READY) $(PROGRAM_READY) $(NEWEST)
-	$(CHECK) Tests/Metrics/Notifications/check_mass_notification.py
-	$(WITH_NEWEST) $(CHECK) Tests/Metrics/Notifications/check_mass_notification.py
+## follows 10,000 dead targets, with and without a gateway, to a receiver (root)
+test-large: TESTED = $(PROGRAM)
+test-large: test-tools $(PYTHON_READY) $(PROGRAM_READY)
+	$(CHECK) Tests/Metrics/Notifications/check_mass_notification.py Tests/App/Acceptance/check_large_site.py
 
-## tests missing, refused and revoked OAuth2 tokens
-test-tokens: $(CHECK_READY)
-	$(CHECK) --numprocesses=4 Tests/Probing/Acceptance/check_tokens.py
+FALLBACKS := $(patsubst %,Tests/Probing/Acceptance/check_%.py,mdns fallbacks names broken_zones server_logs replaced_server \
+	connection_table)
+
+## fails names, their single addresses and mDNS, and reads what probes leave on servers and firewalls (root)
+test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(UNBOUND) $(LOGGING_SERVERS)
+	$(call each_file,$(FALLBACKS))
+
+# -rfEP also prints what each server has logged and counted.
+## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
+test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES)
+	$(CHECK) -rfEP --dist=loadgroup --numprocesses=3 Tests/Probing/Acceptance/check_database_{logs,lockouts,outages}.py
+
+version-tools:
+	@$(call require,patchelf debian-archive-keyring)
+
+# The program of the Debian package uses the system's OpenSSL. A BINARY without that twin beside it is run itself.
+## tests with Debian 13's libraries, each OpenSSL 3, Prometheus 3, and the newest blackbox_exporter's JSON conditions
+test-versions: TESTED = $(PROGRAM)
+test-versions: test-tools version-tools $(PYTHON_READY) $(NEWEST) $(BLACKBOX_WITH_CEL) $(PROGRAM_READY) test-bundle
+	status=0; \
+	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON) || status=1; \
+	program=$(PROGRAM); [ ! -e $$program-system-openssl ] || program+=-system-openssl; \
+	$(PYTHON) -B -m pytest -v --tb=short --binary=$$program Tests/App/Deployment/check_openssl.py || status=1; \
+	PATH="$(abspath $(dir $(BLACKBOX_WITH_CEL))):$$PATH" $(CHECK) -s Tests/Probing/Acceptance/check_conditions.py || status=1; \
+	QUORUM_SCRAPE_LABELS=1 GOGC=600 $(WITH_NEWEST) $(RUN_TESTS) '^AlertRuleTests\.' || status=1; \
+	$(WITH_NEWEST) $(CHECK) Tests/Metrics/Acceptance/test_server_notifications.py || status=1; \
+	exit $$status

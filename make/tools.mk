@@ -55,7 +55,9 @@ $(NEWEST):
 	for program in prometheus-alertmanager amtool; do Tests/Support/relocate-program.sh .build-prometheus3 usr/bin $$program; done
 	$@ --version | grep 'version 3\.'
 
-.build-victoria/usr/bin/vmalert:
+VICTORIA := .build-victoria/usr/bin/vmalert
+
+$(VICTORIA):
 	Tests/Support/unpack-debian-packages.sh .build-victoria sid victoria-metrics
 
 # Installing them would start Avahi, and change nsswitch.conf.

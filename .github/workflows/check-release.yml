@@ -10,30 +10,7 @@ permissions:
   contents: read
 
 jobs:
-  list:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 10
-    outputs:
-      suites: ${{ steps.list.outputs.suites }}
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - id: list
-        run: |
-          suites=$(make --silent release-suites)
-          echo "suites=$suites" >>"$GITHUB_OUTPUT"
-        env:
-          # It repeats the Swift tests with other compiler flags, so a release does not wait for it.
-          MORE_SUITES: ${{ github.event_name == 'schedule' && 'test-plain' || '' }}
-
-  # GitHub ends a job after six hours, so each suite has its own.
   check:
-    needs: list
-    strategy:
-      fail-fast: false
-      matrix:
-        suite: ${{ fromJSON(needs.list.outputs.suites) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 330
     container:
@@ -53,14 +30,19 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: make check-release SUITES="$SUITE"
-        env:
-          SUITE: ${{ matrix.suite }}
+      - run: make check-release
+      # The container engines have run only on cgroup v1, and GitHub's machines have cgroup v2.
+      - if: ${{ !cancelled() }}
+        run: make check-platforms ENGINES=0
+      # It repeats the Swift tests with other compiler flags, so a release does not wait for it.
+      - if: ${{ !cancelled() && github.event_name == 'schedule' }}
+        run: make test-plain
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: logs-${{ matrix.suite }}
+          name: logs-${{ github.run_attempt }}
           path: |
             .build-check-release
+            .build-check-platforms
             .build-nights
           include-hidden-files: true

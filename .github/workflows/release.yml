@@ -8,6 +8,9 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   check:
     uses: ./.github/workflows/check-release.yml
 
@@ -41,7 +44,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, build]
+    needs: [test, check, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -58,7 +61,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/download-artifact@v8
         with:
-          # Not the logs that an earlier attempt of a suite has left.
+          # Not the logs that an earlier attempt of the checks has left.
           pattern: "{amd64,arm64}"
           path: .build-files
           merge-multiple: true

@@ -16,6 +16,8 @@ from programs import ROOT, Cluster, Prometheus, eventually, serve
 
 SECRET = "hunter2"
 GROUPS = {"a": 61001, "b": 61002, "c": 61003}
+# The tests share a cluster, so one worker runs them.
+pytestmark = pytest.mark.xdist_group("findings")
 
 
 class Site(http.server.BaseHTTPRequestHandler):
@@ -178,6 +180,7 @@ def test_a_cluster_whose_disks_all_hang_pages_while_it_is_scraped(cleanup, tmp_p
     assert [series["value"][1] for series in prometheus.ask("query", query="up")] == ["1"] * 3
 
 
+@pytest.mark.xdist_group("two-voters")
 def test_two_voters_warn_once_through_the_rules_and_can_be_silenced(network, cleanup, tmp_path, binary):
     """One cluster has a learner, and the other has lost its third member. The finding takes five minutes, despite the short hold."""
     clusters = {}

@@ -1,4 +1,4 @@
-"""No wait loses a page, and none ends too early. For `make test-page-waits`.
+"""No wait loses a page, and none ends too early. For `make test-waits`.
 
 The nodes and the Alertmanager keep their default times, so the stories mostly wait. All that are selected begin at once, each on a thread.
 SiteStoryTests has further stories in virtual time.
@@ -31,6 +31,8 @@ PAGE, WARNING = "QuorumServerDown", "QuorumServerWaiting"
 PROMISED_SECONDS = 900
 # The hold, `group_wait` and `group_interval`, with time for a verdict.
 PAGING_SECONDS = 120
+# One worker plays all stories.
+pytestmark = pytest.mark.xdist_group("stories")
 
 
 class Rack:

@@ -23,6 +23,8 @@ INTEGRATIONS = {name: name for name in ["slack", "discord", "telegram", "pagerdu
 HAS_NAMES = alertmanager_minor() >= 27
 ALARMS = {"QuorumReceiverFailing", "QuorumPagesAtRisk", "QuorumPagesFailing"}
 STARTING = threading.Lock()
+# One worker plays all stories.
+pytestmark = pytest.mark.xdist_group("stories")
 
 
 class Site:

@@ -1,4 +1,4 @@
-"""The Dockerfile at the root, for `make test-dockerfile`.
+"""The Dockerfile at the root, for `make test-docker`.
 
 The machines cannot pull Swift's image. Its stand-in is Debian 12 with this machine's toolchain, the packages of Swift's image, and
 those that the Dockerfile would install.

@@ -1,4 +1,4 @@
-"""The program with each OpenSSL that its Debian package accepts. For `make test-openssl`; it needs `micromamba`."""
+"""The program with each OpenSSL that its Debian package accepts. For `make test-versions`; it needs `micromamba`."""
 
 # Which OpenSSL a build has:
 # - A new OpenSSL does not change `--version`. `grep '= OpenSSL' /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES` shows which OpenSSL

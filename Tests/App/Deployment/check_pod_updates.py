@@ -1,4 +1,4 @@
-"""`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the test decides which pods are ready."""
+"""`packaging/kubernetes/update` on a real control plane, for `make test-package`. No node runs: the test decides which pods are ready."""
 
 # The image's tag:
 # - A worker pulls each tag only once. To follow the tag `latest` instead, remove the patch with `imagePullPolicy` from

@@ -1,4 +1,4 @@
-"""`make test-patches`, on a patch of its own. Whether the real patches apply is for `make check-release`."""
+"""`run --dry-run`, on a patch of its own. Whether the real patches apply is for `make mutants`."""
 
 import shutil
 import subprocess

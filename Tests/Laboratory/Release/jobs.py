@@ -1,4 +1,4 @@
-"""The targets that make knows, and one running `make`."""
+"""One running `make`, with its log and its time limit."""
 
 import os
 import re
@@ -11,9 +11,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from results import FOLDER, Result
-
-LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
 # `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
 # The tests' own variables choose fewer seeds, or rewrite the expected results. These are the beginnings of the names.
 UNINHERITED: tuple[str, ...] = (
@@ -27,27 +24,29 @@ NOTHING_RAN: re.Pattern[str] = re.compile(
 COLOUR: re.Pattern[str] = re.compile(r"\x1b\[[\d;]*m")
 
 
-class Target(NamedTuple):
-    prerequisites: list[str]
-    has_recipe: bool
+class Result(NamedTuple):
+    outcome: str = "not run"
+    seconds: float = 0
+    cpu_seconds: float = 0
 
 
-def phony_targets() -> dict[str, Target]:
-    """Only those count, because make also succeeds for the name of any file."""
+def prerequisites() -> dict[str, list[str]]:
+    """Those of each phony target."""
     command = ["make", "--print-data-base", "--question", "Makefile"]
     database = subprocess.run(command, env=ENVIRONMENT | {"LC_ALL": "C"}, capture_output=True, text=True).stdout
-    found = re.findall(r"(?m)^(\S+):(.*)\n#  Phony target((?:.+\n)*)", database)
-    return {name: Target(prerequisites.split(), "\n\t" in rest) for name, prerequisites, rest in found}
+    return {name: needed.split() for name, needed in re.findall(r"(?m)^(\S+):(.*)\n#  Phony target", database)}
 
 
 class Job:
-    def __init__(self, target: str, prepared: Iterable[str], is_idle: bool = False) -> None:
+    def __init__(self, target: str, others: Iterable[str], directory: Path, limit_seconds: float, is_idle: bool) -> None:
+        """`others` have jobs of their own, so this one does not make them."""
         self.target: str = target
-        self.log: Path = FOLDER / f"{target.strip('.').replace('/', '-')}.log"
+        self.log: Path = directory / f"{target.strip('.').replace('/', '-')}.log"
         self.began: float = time.monotonic()
+        self.limit_seconds: float = limit_seconds
         self.stopped_as: str | None = None
         priority = ["chrt", "--idle", "0"] if is_idle else []
-        command = [*priority, "make", "--no-print-directory", *(f"--old-file={one}" for one in prepared), target]
+        command = [*priority, "make", "--no-print-directory", *(f"--old-file={one}" for one in others), target]
         # Linux shares the CPU time among sessions first, so one suite's many processes cannot starve another suite's nodes.
         with open(self.log, "wb") as output:
             self.process: subprocess.Popen[bytes] = subprocess.Popen(
@@ -70,7 +69,7 @@ class Job:
         pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
         seconds = time.monotonic() - self.began
         if pid == 0:
-            if seconds > LIMIT_SECONDS and not self.stopped_as:
+            if seconds > self.limit_seconds and not self.stopped_as:
                 self.stop("TIMED OUT")
             return None
         self.process.returncode = os.waitstatus_to_exitcode(status)

@@ -1,4 +1,4 @@
-"""The largest case of bench_direct.py, without what depends on the machine's speed. For `make test-mass-notification`."""
+"""The largest case of bench_direct.py, without what depends on the machine's speed. For `make test-large`."""
 
 from types import SimpleNamespace
 

@@ -1,5 +1,5 @@
 # The warnings are evaluated once a minute, as in every story this long. So are the scrapes, and that of d always comes 15 s before.
-# Only for Prometheus 3 is a sample at the start of a window outside it, so too short a window fails `make test-prometheus3-rules`.
+# Only for Prometheus 3 is a sample at the start of a window outside it, so too short a window fails `make test-versions`.
 minutes 21
 scrape 60
 cluster a b c d

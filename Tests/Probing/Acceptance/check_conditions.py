@@ -1,4 +1,4 @@
-"""Seeded JSON conditions and bodies, here and in the blackbox_exporter on the PATH. For `make test-conditions`."""
+"""Seeded JSON conditions and bodies, here and in the blackbox_exporter on the PATH. For `make test-versions`."""
 
 # Limits of a condition:
 # - A condition may be up to 1,024 bytes long in a label, and up to 4,096 bytes in a module. It may be nested 32 levels deep, and a JSON

@@ -43,6 +43,8 @@ WITHOUT_ENTRY = {
     "PostgreSQL without an entry": lambda site: Postgres(site, rule=""),
     "PostgreSQL without the role": lambda site: Postgres(site, rule=TRUST),
 }
+# The tests share their servers, so one worker runs them.
+pytestmark = pytest.mark.xdist_group("traces")
 
 
 class Trace:

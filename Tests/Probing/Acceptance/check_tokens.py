@@ -1,4 +1,4 @@
-"""Three nodes through minutes of trouble with their OAuth2 tokens, at the real pauses. For `make test-tokens`."""
+"""Three nodes through minutes of trouble with their OAuth2 tokens, at the real pauses. For `make test-waits`."""
 
 import json
 import secrets

@@ -1,4 +1,4 @@
-"""Verdicts on names while the name server misbehaves. `make test-c-ares` runs these with a later c-ares."""
+"""Verdicts on names while the name server misbehaves. `make test-versions` runs these with a later c-ares."""
 
 import json
 import socket

@@ -3,7 +3,7 @@ import NameResolution
 import TestSupport
 import Testing
 
-/// The resolver with c-ares and real name servers. `make test-c-ares` runs these with a later version.
+/// The resolver with c-ares and real name servers. `make test-versions` runs these with a later version.
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct ResolverTests {
     private let serverFailure = Resolution.unavailable("the DNS resolver responded with SERVFAIL")
 

@@ -32,7 +32,7 @@ struct TimelineTests {
 
     @Test(
         .needs("promtool"),
-        .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil, "only `make test-prometheus3-rules` runs it"))
+        .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil, "only `make test-versions` runs it"))
     func `The nodes may have the labels that the exporter uses, but for the reserved ones`() throws {
         var timelines: [Timeline] = Timeline.all.filter(\.isShared).map(\.withOwnClusters)
         let labels: [String: String] = World.collidingLabels.filter { !["alertname", "quorum_posted"].contains($0.key) }
