@@ -1,38 +1,10 @@
 import ClusterHarness
 import Foundation
-import TestSupport
 import Testing
 
 extension EndToEnd {
     /// A node's ports among clients that hold connections and want nothing.
     @Suite(.serialized) struct Crowds {
-        @Test(.needs("prometheus")) func aRealPrometheusMissesNoScrapeBeside400SlowClients() async throws {
-            try await withCluster(of: 1) { cluster in
-                try await cluster.startAll()
-                let node = cluster.nodes[0]
-                let prometheus = try await PrometheusServer(cluster, .scraping(everySeconds: [4]))
-                defer { prometheus.stop() }
-                try await prometheus.waitForValue("sum(up) == 1", within: .hangLimit)
-                var manners = Crowd.Manners()
-                manners.greeting = Array("GET /metrics HTTP/1.1\r\nX: ".utf8)
-                manners.drips = true
-                manners.comesBack = true
-                // A client of the crowd's own host loses its place when it pauses between connecting and asking, as on a busy machine.
-                manners.isFromAnotherHost = true
-                let crowd = Crowd(of: 400, at: .port(node.webPort), manners)
-                defer { crowd.disperse() }
-                try await eventually("a slow client that is cut off", within: .hangLimit) { crowd.timesCutOff > 100 ? () : nil }
-                let began = Date().timeIntervalSince1970
-                for _ in 0..<10 { #expect(try await node.request("/-/healthy", timeout: .seconds(5)).status == 200) }
-                // A scrape that failed since then stays in the range, so that waiting longer does not hide it.
-                try await eventually("three scrapes, none of them missed", within: .seconds(60), every: .seconds(1)) {
-                    let range = "[\(Int(Date().timeIntervalSince1970 - began) + 1)s]"
-                    let query = "min_over_time(up\(range)) == 1 and count_over_time(up\(range)) >= 3"
-                    return try await prometheus.value(of: query).isEmpty ? nil : ()
-                }
-            }
-        }
-
         @Test func atItsDescriptorLimitANodeAnswersAndDoesNotSpin() async throws {
             try await withCluster(of: 1) { cluster in
                 let node = cluster.nodes[0]

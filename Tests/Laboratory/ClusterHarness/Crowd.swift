@@ -3,7 +3,7 @@ import Foundation
 import Glibc
 import Synchronization
 
-/// Clients that hold connections and read nothing, all on one thread. One that is cut off may come back.
+/// Clients that hold connections, and neither send nor read, all on one thread.
 public final class Crowd: Sendable {
     /// Where they go.
     public enum Place: Sendable {
@@ -11,19 +11,6 @@ public final class Crowd: Sendable {
         case port(UInt16)
         /// A socket in the file system.
         case socket(String)
-    }
-
-    /// Their behaviour.
-    public struct Manners: Sendable {
-        /// Sent once, when a connection is open.
-        public var greeting: [UInt8] = []
-        /// Whether each then sends another byte at every turn, four times a second.
-        public var drips = false
-        public var comesBack = false
-        /// Whether they connect from 127.0.0.2, and so count as another host than the test.
-        public var isFromAnotherHost: Bool = false
-
-        public init() {}
     }
 
     private let isDispersed = Atomic(false)
@@ -34,13 +21,12 @@ public final class Crowd: Sendable {
     public var timesCutOff: Int { cuts.load(ordering: .relaxed) }
 
     /// Sends them off; returns at once.
-    public init(of count: Int, at place: Place, _ manners: Manners = Manners()) {
+    public init(of count: Int, at place: Place) {
         Thread.detachNewThread { [self] in
-            var clients = (0..<count).map { _ in CrowdClient(place, manners) }
+            var clients = (0..<count).map { _ in CrowdClient(place) }
             while !isDispersed.load(ordering: .relaxed) {
                 for index in clients.indices where clients[index].takesTurn() {
                     cuts.add(1, ordering: .relaxed)
-                    if manners.comesBack { clients[index] = CrowdClient(place, manners) }
                 }
                 usleep(250_000)
             }
@@ -57,22 +43,15 @@ public final class Crowd: Sendable {
 }
 
 private struct CrowdClient {
-    private let manners: Crowd.Manners
     private var descriptor: CInt
-    private var hasGreeted = false
 
-    init(_ place: Crowd.Place, _ manners: Crowd.Manners) {
-        self.manners = manners
+    init(_ place: Crowd.Place) {
         let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
         switch place {
         case .port(let port):
             descriptor = socket(AF_INET, kind, 0)
             var address = sockaddr_in()
             address.sin_family = sa_family_t(AF_INET)
-            if manners.isFromAnotherHost {
-                address.sin_addr = in_addr(s_addr: UInt32(0x7F00_0002).bigEndian)
-                unsafe CrowdClient.call(Glibc.bind, descriptor, &address)
-            }
             address.sin_port = port.bigEndian
             address.sin_addr = in_addr(s_addr: UInt32(0x7F00_0001).bigEndian)
             unsafe CrowdClient.call(Glibc.connect, descriptor, &address)
@@ -90,27 +69,13 @@ private struct CrowdClient {
         guard descriptor >= 0 else { return false }
         var entry = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         guard unsafe poll(&entry, 1, 0) >= 0 else { return false }
-        if entry.revents & Int16(POLLERR | POLLHUP) != 0 {
-            leave()
-            descriptor = -1
-            return true
-        }
-        guard entry.revents & Int16(POLLOUT) != 0 else { return false }
-        if !hasGreeted {
-            hasGreeted = true
-            send(manners.greeting)
-        } else if manners.drips {
-            send([0x61])
-        }
-        return false
+        guard entry.revents & Int16(POLLERR | POLLHUP) != 0 else { return false }
+        leave()
+        descriptor = -1
+        return true
     }
 
     func leave() { if descriptor >= 0 { close(descriptor) } }
-
-    private func send(_ bytes: [UInt8]) {
-        // Whatever fails here shows at the next turn.
-        _ = unsafe bytes.withUnsafeBytes { unsafe Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
-    }
 
     private static func call<Address>(
         _ function: (CInt, UnsafePointer<sockaddr>?, socklen_t) -> CInt, _ descriptor: CInt, _ address: inout Address
