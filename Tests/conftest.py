@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-pytest.register_assert_rewrite("programs", "alertmanagers", "manual", "receivers", "restores")
+pytest.register_assert_rewrite("programs", "alertmanagers", "fake_cluster", "manual", "monitoring", "receivers", "restores")
 # With this variable, pytest makes a full diff for each failed attempt of `eventually`, which takes minutes for a long list.
 os.environ.pop("CI", None)
 
