@@ -8,7 +8,7 @@ from programs import eventually
 def test_each_incident_is_one_notification(cleanup, tmp_path):
     receivers = Receivers(cleanup, tmp_path, SHORT_WAITS)
     cluster = FakeCluster(cleanup, tmp_path, receivers, 1, HURRIED_RULES)
-    lose_a_rack_two_targets_and_the_quorum(cluster, receivers, 120, is_hurried=True)
+    lose_a_rack_two_targets_and_the_quorum(cluster, receivers, 120, 120, is_hurried=True)
 
 
 def test_each_owner_gets_one_group_when_most_targets_fail(cleanup, tmp_path):

@@ -8,6 +8,9 @@ from monitoring import EARLY_FOLLOW_UPS, Receivers, check_dead_member, check_los
 from programs import eventually
 
 LIMIT = 120
+# QuorumAllTargetsGone has a hold of 70 s, which lasts five evaluations. With a scrape, an evaluation and the group's wait, its page can
+# take 30 + 15 + 75 + 5 = 125 s.
+ALL_GONE_LIMIT = 130
 # A real cluster needs up to this long to agree that a target is down. The made-up one knows at once.
 VERDICT_SECONDS = 14
 JOBS = {f"every {seconds} s": seconds for seconds in [5, 15, 30]}
@@ -32,7 +35,7 @@ def page_of_each_job(receivers, what, number, seconds=LIMIT):
 def test_dead_targets_page_in_time_and_the_watchdog_beats_each_minute(cleanup, tmp_path):
     receivers = Receivers(cleanup, tmp_path, {})
     cluster = FakeCluster(cleanup, tmp_path, receivers, 30, {})
-    lose_a_rack_two_targets_and_the_quorum(cluster, receivers, LIMIT - VERDICT_SECONDS, is_hurried=False)
+    lose_a_rack_two_targets_and_the_quorum(cluster, receivers, LIMIT - VERDICT_SECONDS, LIMIT, is_hurried=False)
     beats = [one["at"] for one in receivers.notifications("watchdog")]
     assert {round(later - earlier, -1) for earlier, later in itertools.pairwise(beats)} == {60}
 
@@ -65,6 +68,6 @@ def test_a_lost_quorum_and_the_last_death_each_page_once_and_in_time(cleanup, tm
     assert len(receivers.notifications("pager")) == len(JOBS)
 
     cluster.kill(survivor)
-    for page in page_of_each_job(receivers, "all nodes are dead", 2):
+    for page in page_of_each_job(receivers, "all nodes are dead", 2, ALL_GONE_LIMIT):
         assert names(page) == ["QuorumAllTargetsGone"]
     assert receivers.notifications("tickets") == []

@@ -82,15 +82,15 @@ class FakeCluster:
         return lines + [f'quorum_targets{{state="down"}} {len(self.down)}']
 
 
-def lose_a_rack_two_targets_and_the_quorum(cluster, receivers, seconds, is_hurried):
-    """Each is one notification, which arrives within `seconds`. Hurried deaths lie in the past, so that nobody waits for their hold."""
+def lose_a_rack_two_targets_and_the_quorum(cluster, receivers, target_seconds, quorum_seconds, is_hurried):
+    """Each is one notification, which arrives within its limit. Hurried deaths lie in the past, so that nobody waits for their hold."""
     seconds_ago, apart = (40, 2) if is_hurried else (0, 0)
 
-    def notified(what, number):
+    def notified(what, number, seconds):
         return receivers.time_pages(what, number, seconds)[-1], receivers.wait_for_message(number)
 
     cluster.kill(cluster.rack(1), seconds_ago, apart)
-    page, chat = notified("a rack dies", 1)
+    page, chat = notified("a rack dies", 1, target_seconds)
     assert sorted(alert["labels"]["member"] for alert in page["alerts"]) == cluster.rack(1)
     # The newest first. The rules do not know how many targets a rack has, so the title blames none.
     newest = sorted(cluster.rack(1), reverse=is_hurried)
@@ -103,7 +103,7 @@ def lose_a_rack_two_targets_and_the_quorum(cluster, receivers, seconds, is_hurri
     cluster.titles[site], cluster.reasons[database] = "Shop", "refused"
     cluster.labels = {target: {"quorum_slow_above": "1s"} for target in [site, database]}
     cluster.kill([site, database], seconds_ago, apart)
-    page, chat = notified("two targets die of different causes while the leader changes", 2)
+    page, chat = notified("two targets die of different causes while the leader changes", 2, target_seconds)
     assert [alert["labels"]["rack"] for alert in page["alerts"]] == ["r2", "r2"]
     assert chat["title"] == "2 targets are down: " + (f"{database}, Shop" if is_hurried else f"Shop, {database}")
     assert "Shared labels: job db, rack r2, team monitoring" in chat["text"].splitlines()
@@ -114,6 +114,6 @@ def lose_a_rack_two_targets_and_the_quorum(cluster, receivers, seconds, is_hurri
 
     # The older notifications are updated once a minute. This one does not wait for that.
     cluster.has_quorum = False
-    page, _ = notified("the quorum is lost", 3)
+    page, _ = notified("the quorum is lost", 3, quorum_seconds)
     assert names(page) == ["QuorumNoLeader"]
     assert len(receivers.notifications("pager")) == 3
