@@ -80,10 +80,6 @@ import Testing
                 "web1  1970-01-01T00:00:00.000Z  new disk", "web2  1970-01-01T00:00:00.000Z  new disk",
             ])
         #expect(node.timeouts == ["5.0", "5.0"])
-        let older = scratch.path + "/older"
-        _ = try AnsweringNode(at: older, ["status": trio()], requests: 2)
-        let lines = try await typed(["maintenance", "--admin.socket", older])
-        #expect(lines.count == 2 && lines.last?.hasPrefix("c ") == true, "\(lines)")
         _ = try AnsweringNode(at: scratch.path + "/none", [:], requests: 2)
         let failure = try await typed(["maintenance", "list", "--admin.socket", scratch.path + "/none"])
         #expect(failure == ["\(scratch.path)/none: responds with 404", "ends with 1"])

@@ -17,9 +17,9 @@ def rule_names(directory: Path) -> set[str]:
 
 
 def is_shown(line: str, manual: str) -> bool:
-    """The manual shows the documents' keys through the doc comments that it links to."""
+    """The manual shows the documents' keys through the doc comments that it links to, and the admin routes through their files."""
     kind, *words = line.split()
-    if kind in ("json", "exit"):
+    if kind in ("json", "exit", "admin-route"):
         return True
     if kind.endswith("route"):
         return words[1] in manual or f"…/{words[1].rpartition('/')[2]}" in manual
