@@ -31,13 +31,17 @@ package struct TargetAudit {
     package func findings(unread: [Target] = []) -> [Finding?] {
         var checked: TargetModules = TargetModules(modules)
         let withChecks: [Target] = targets.filter(\.hasChecks)
-        var causes: [(name: String, text: String)] = withChecks.flatMap { target in
-            checked.ignoredChecks(of: target).map { (target.name, $0) }
+        var causes: [(name: String, text: String)] = []
+        var moduleAdvice: [(name: String, text: String)] = []
+        // Ask both in one pass, because `checked` remembers only a few targets.
+        for target in withChecks {
+            causes += checked.ignoredChecks(of: target).map { (target.name, $0) }
+            moduleAdvice += checked.advice(about: target).map { (target.name, $0) }
         }
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
         var advice: [(name: String, text: String)] = withChecks.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
-        advice += withChecks.flatMap { target in checked.advice(about: target).map { (target.name, $0) } }
+        advice += moduleAdvice
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         advice += parentsThatNeverPage + parentsThatPageLate

@@ -68,8 +68,8 @@ public struct RecordValue: Hashable, Sendable {
         let ascii: String = InternationalHost.encoded(inAddress: word).lowercased()
         let name: String = ascii.hasSuffix(".") ? ascii : ascii + "."
         // The name of a service's instance is free text. Source: RFC 6763, §4.1.
-        let isInstance: Bool = name.contains("._tcp.") || name.contains("._udp.")
-        guard !ascii.isEmpty, name.utf8.allSatisfy({ $0 < 0x7F && (isInstance || !",:".utf8.contains($0)) }) else { return nil }
+        var isInstance: Bool { name.contains("._tcp.") || name.contains("._udp.") }
+        guard !ascii.isEmpty, name.utf8.allSatisfy({ $0 < 0x7F && (!",:".utf8.contains($0) || isInstance) }) else { return nil }
         // Only a name with escapes can have special characters, or a dot inside a label.
         guard name != ".", !name.utf8.contains(UInt8(ascii: "\\")) else { return name }
         let labels: [Substring] = name.dropLast().split(separator: ".", omittingEmptySubsequences: false)
