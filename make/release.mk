@@ -5,6 +5,7 @@
 
 # These would prove nothing if they skipped what root may not do.
 test-repairs test-package test-nights test-waits test-large test-fallbacks test-databases test-arm64: QUORUM_STRICT := 1
+test-stores test-receivers test-upgrade: QUORUM_STRICT := 1
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= c6e35d3e
@@ -47,7 +48,7 @@ UPGRADES := $(patsubst %,Tests/App/Acceptance/check_%.py,spanning_outage former_
 	mixed_lists mixed_response_times mixed_histogram)
 UPGRADES += Tests/Consensus/Acceptance/check_membership.py Tests/Probing/Acceptance/check_upgraded_requests.py
 
-## runs this version beside the former one, and upgrades during outages: FORMER=COMMIT
+## runs this version beside the former one, and upgrades during outages: FORMER=COMMIT (root)
 test-upgrade: $(CHECK_READY) former-program former-source
 	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" $(call each_file,$(UPGRADES))
 

@@ -17,7 +17,7 @@ STORES := $(sort $(wildcard Tests/Metrics/Stores/check_*.py) Tests/Metrics/Store
 STORES += Tests/Metrics/Acceptance/test_rule_setups.py
 
 # The rules keep their real times, so each long test has a worker.
-## tests rules, their notifications and dashboards, behind relabelling and in other stores
+## tests rules, their notifications and dashboards, behind relabelling and in other stores (root)
 test-stores: $(CHECK_READY) $(NEWEST) $(VICTORIA)
 	PATH="$(abspath $(dir $(VICTORIA))):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
 		$(CHECK) --dist=loadgroup --numprocesses=15 $(STORES) -k 'not test_rule_setups.py or type_and_unit'
@@ -30,7 +30,7 @@ OTHER_KINDS := $(foreach kind,slack discord telegram pagerduty ntfy mail, \
 	'--deselect=Tests/App/Acceptance/check_receiver_faults.py::test_story[$(kind)_')
 
 # The two versions take different paths through the program. In the first command, each test or group has a worker.
-## tests each receiver with Debian's Alertmanager and the newest one
+## tests each receiver with Debian's Alertmanager and the newest one (root)
 test-receivers: $(CHECK_READY) $(NEWEST)
 	status=0; \
 	$(CHECK) --dist=loadgroup --numprocesses=7 Tests/App/Acceptance/check_{peers,receiver_faults,returns}.py || status=1; \
@@ -54,12 +54,15 @@ test-large: TESTED = $(PROGRAM)
 test-large: test-tools $(PYTHON_READY) $(PROGRAM_READY)
 	$(CHECK) Tests/Metrics/Notifications/check_mass_notification.py Tests/App/Acceptance/check_large_site.py
 
-FALLBACKS := $(patsubst %,Tests/Probing/Acceptance/check_%.py,mdns fallbacks names broken_zones server_logs replaced_server \
-	connection_table)
+FALLBACKS := $(patsubst %,Tests/Probing/Acceptance/check_%.py,mdns fallbacks names broken_zones server_logs replaced_server)
 
+# The connection table depends on the kernel's timing, so it waits for the others.
 ## fails names, their single addresses and mDNS, and reads what probes leave on servers and firewalls (root)
 test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(UNBOUND) $(LOGGING_SERVERS)
-	$(call each_file,$(FALLBACKS))
+	status=0; \
+	$(call each_file,$(FALLBACKS)) || status=1; \
+	$(CHECK) Tests/Probing/Acceptance/check_connection_table.py || status=1; \
+	exit $$status
 
 # -rfEP also prints what each server has logged and counted.
 ## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
