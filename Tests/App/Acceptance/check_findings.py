@@ -96,7 +96,7 @@ def live_through(cluster, webhook, name, kind, words, repair):
 
 @pytest.mark.parametrize(("entry", "name", "kind", "words"), [
     (f"- {SECRET}: [x]", "QuorumWatchListRefused", "list_refused", "targets.yml:2:3"),
-    ("- {targets: [UP], labels: {module: nmed, member: api}}", "QuorumFinding", "targets_unknown", "1 target stays unknown: a module"),
+    ("- {targets: [UP], labels: {module: nmed, member: api}}", "QuorumWatchListRefused", "list_refused", "targets.yml:2:"),
     ("- {targets: [UP], labels: {member: api}}\n- {targets: ['127.0.0.1:1'], labels: {member: api}}",
      "QuorumFinding", "entry_ignored", "targets.yml:3:14"),
     ("- {targets: [UP], labels: {quorum_jsn: body.ok}}", "QuorumWatchListRefused", "list_refused", "targets.yml:2:"),
