@@ -16,11 +16,11 @@ test-plain: test-tools $(PYTHON_READY)
 STORES := $(sort $(wildcard Tests/Metrics/Stores/check_*.py) Tests/Metrics/Stores/check_rule_notifications.py)
 STORES += Tests/Metrics/Acceptance/test_rule_setups.py
 
-# The rules keep their real times, so each long test has a worker.
+# The rules keep their real times, so the tests mostly wait. Each starts many servers, so more workers would overload two cores.
 ## tests rules, their notifications and dashboards, behind relabelling and in other stores (root)
 test-stores: $(CHECK_READY) $(NEWEST) $(VICTORIA)
 	PATH="$(abspath $(dir $(VICTORIA))):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
-		$(CHECK) --dist=loadgroup --numprocesses=15 $(STORES) -k 'not test_rule_setups.py or type_and_unit'
+		$(CHECK) --dist=loadgroup --numprocesses=6 $(STORES) -k 'not test_rule_setups.py or type_and_unit'
 
 # `test-all` runs the files test_*.py with Debian's Alertmanager. Of the kinds of receiver, the newest one repeats only webhook and Teams.
 NEWEST_RECEIVERS := $(addprefix Tests/App/Acceptance/,check_peers.py check_receiver_faults.py \
