@@ -30,7 +30,7 @@ scenarios: test-bundle
 
 SCREENSHOTS ?= screenshots
 
-# Some responses are made up, so that the page has a history to show. last-day.png is the README's picture.
+# Some responses are made up, so that the page has a history to show. last-day.png is docs/status-page.png.
 ## takes pictures of the status page
 screenshots: test-bundle $(PYTHON_READY)
 	@$(call require,python3 chromium)
