@@ -13,7 +13,7 @@ import EventLoops
 /// Each address family is judged alone, because the other one may work, or have no records.
 struct FailingNames {
     private var failures: [Key: Failure] = [:]
-    private(set) var outage: ResolverOutage = ResolverOutage()
+    var outage: ResolverOutage = ResolverOutage()
 
     struct Key: Hashable {
         let host: String

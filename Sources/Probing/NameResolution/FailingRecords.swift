@@ -35,6 +35,9 @@ struct FailingRecords {
     /// A broken zone is known sooner than this, so a question that has no result for so long points to the resolver.
     private static let longestDoubt: Int64 = 240 * MonotonicClock.second
 
+    /// What the checks of these questions have shown about the resolver.
+    var outage: ResolverOutage { failures.outage }
+
     /// Whether a question that is still asked has been without a result for minutes.
     func isResolverFailing(at now: Int64) -> Bool {
         entries.values.contains { !$0.isBroken && $0.failedAt - $0.since >= Self.longestDoubt && now - $0.failedAt < NameCache.recentUse }

@@ -13,6 +13,7 @@ final class LookupQueue {
     private var servers: NameServers
     private var upstream: UpstreamCheck
     private let containers: ContainerCheck
+    private let outageFile: OutageFile?
     /// The lookups that wait to start, as a queue made of two stacks. The cache's size bounds the queue.
     private var incoming: [(host: String, askedAt: Int64)] = []
     private var outgoing: [(host: String, askedAt: Int64)] = []
@@ -44,6 +45,10 @@ final class LookupQueue {
         servers = NameServers(files.configuration, on: loop)
         upstream = UpstreamCheck(servers)
         containers = ContainerCheck(on: loop)
+        outageFile = resolver.settings.outagePath.map { OutageFile(path: $0) }
+        outageFile?.read { time in
+            if let time { resolver.cache.withLock { $0.recallOutage(seenAt: time) } }
+        }
         followFiles()
         // The node's own servers keep their last addresses, because a page must still reach an Alertmanager whose zone is broken.
         if resolver.settings.systemScope != .allNames { checkResolverRegularly() }
@@ -105,6 +110,7 @@ final class LookupQueue {
             check.run(on: servers) { [self] completed in
                 let now: Int64 = loop.now
                 for host in resolver.cache.withLock({ $0.apply(completed, at: now) }) { add(host, askedAt: now) }
+                if resolver.cache.withLock({ $0.failures.outage.lastSeen }) == now { outageFile?.write() }
             }
             checkFailingRecords()
             checkResolverRegularly()
@@ -121,6 +127,7 @@ final class LookupQueue {
                     _ = resolver.note(reply, to: question)
                 }
             }
+            if resolver.records.withLock({ $0.outage.lastSeen }) == now { outageFile?.write() }
         }
     }
 

@@ -55,6 +55,8 @@ struct NameCache {
         failures.apply(check, at: now).filter { names[$0]?.askIfDue(.any, at: now) == true }
     }
 
+    mutating func recallOutage(seenAt time: Int64) { failures.outage.recall(seenAt: time) }
+
     mutating func expireAll() {
         for index in names.values.indices { names.values[index].expire() }
         control = nil

@@ -117,16 +117,19 @@ public struct ResolverSettings: Sendable {
     let server: String?
     let directory: String
     let systemScope: SystemScope
+    let outagePath: String?
 
     /// Creates settings, which by default use the system's files.
     ///
     /// - Parameters:
     ///   - server: `address:port`, to use instead of `resolv.conf`.
     ///   - directory: has `resolv.conf`, `hosts` and `nsswitch.conf`.
-    public init(server: String? = nil, directory: String = "/etc", systemScope: SystemScope = .localNames) {
+    ///   - outagePath: the file in which the name servers' latest outage outlasts a restart.
+    public init(server: String? = nil, directory: String = "/etc", systemScope: SystemScope = .localNames, outagePath: String? = nil) {
         self.server = server
         self.directory = directory
         self.systemScope = systemScope
+        self.outagePath = outagePath
     }
 }
 

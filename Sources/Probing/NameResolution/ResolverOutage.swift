@@ -8,10 +8,10 @@ struct ResolverOutage {
     /// When the latest `ResolverCheck` ended, if it did not reach `com`.
     private var lastFailure: Int64?
     /// When the latest check ended that was at least the second in a row not to reach `com`. One alone may be a lost query.
-    private var lastSeen: Int64?
+    private(set) var lastSeen: Int64?
 
     /// Unbound's 15 minutes, and one for the time between the last failed check and the return of the uplink.
-    private static let aftermath: Int64 = 960 * MonotonicClock.second
+    static let aftermath: Int64 = 960 * MonotonicClock.second
 
     mutating func note(_ check: ResolverCheck, at now: Int64) {
         // Checks run only while names fail, so the former one can be days old.
@@ -19,6 +19,9 @@ struct ResolverOutage {
         if check.showsLostUplink, followsFailure { lastSeen = now }
         lastFailure = check.showsLostUplink ? now : nil
     }
+
+    /// Takes over an outage that an earlier process has seen.
+    mutating func recall(seenAt time: Int64) { lastSeen = lastSeen ?? time }
 
     /// Whether the outage may be why a name fails now. That includes a name whose TTL has ended only after the outage.
     /// - Parameter renewedAt: when the resolver last reached the name's zone, if ever.

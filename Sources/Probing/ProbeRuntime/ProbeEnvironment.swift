@@ -8,6 +8,8 @@ public struct ProbeSettings: Sendable {
     /// `address:port` of a name server that replaces the system's.
     public var nameServer: String?
     public var systemScope: SystemScope = .localNames
+    /// The file in which the resolver's latest outage outlasts a restart.
+    public var resolverOutagePath: String?
     /// Whether the built-in HTTP probe follows redirects, unless a target's labels say otherwise.
     public var followsRedirects: Bool = false
     /// Whether the built-in HTTP probe may ask for gzip.
@@ -49,7 +51,8 @@ public final class ProbeEnvironment: Sendable {
     ///
     /// - Parameter maximumSockets: the most sockets open at once. A probe that needs a further one has no result.
     public init(_ settings: ProbeSettings, maximumSockets: Int) {
-        resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))
+        resolver = Resolver(
+            ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope, outagePath: settings.resolverOutagePath))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses

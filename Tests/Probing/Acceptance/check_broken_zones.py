@@ -259,6 +259,17 @@ def stays_up_while_unbound_avoids_the_zone(scene: Scene) -> None:
     scene.stay_up(45)
 
 
+def is_not_down_after_a_restart(scene: Scene) -> None:
+    """The restarted node has no addresses, and so no results. Without an outage, it would blame the zone within three minutes."""
+    scene.stay_up(200)
+    scene.repair()
+    scene.cluster.kill("a")
+    scene.cluster.start("a")
+    time.sleep(200)
+    assert (scene.code_for("missing.com"), scene.code_for("host0.shop.example")) == (NXDOMAIN, SERVFAIL)
+    assert json.loads(scene.cluster.succeed("watch", "show", "host0", "--json"))["history"]["outages"] == []
+
+
 def lookups_go_down(reason: str) -> Callable[[Scene], None]:
     def play(scene: Scene) -> None:
         def are_down() -> None:
@@ -307,6 +318,8 @@ CASES = {
     # With these settings, Unbound gives up on the zone's server sooner, and avoids it for 8 minutes instead of 15.
     "Unbound loses its uplink for a while": Case(
         stays_up_while_unbound_avoids_the_zone, cut_the_uplink, count=5, unbound=("infra-cache-max-rtt: 12000", "infra-host-ttl: 480")),
+    "a node restarts while Unbound recovers": Case(
+        is_not_down_after_a_restart, cut_the_uplink, count=5, unbound=("infra-cache-max-rtt: 12000", "infra-host-ttl: 480")),
     "only the type of fifty lookups fails": Case(
         lookups_go_down("rcode SERVFAIL"), failing(SERVFAIL, kinds=(TXT,)), count=50, unbound=(), lookup=TEXTS),
     "the zone is silent to lookups": Case(

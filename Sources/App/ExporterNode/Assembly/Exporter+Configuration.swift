@@ -70,6 +70,7 @@ extension Exporter {
             userAgent: "quorum-exporter/\(BuildInfo.release)")
         probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects
+        probing.probes.resolverOutagePath = configuration.storagePath + "/resolver-outage"
         probing.countsResults = configuration.watch.exportsDetails
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         probing.probes.resets.isOn = configuration.watch.resetsConnections == true
