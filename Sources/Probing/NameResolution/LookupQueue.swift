@@ -55,7 +55,9 @@ final class LookupQueue {
     }
 
     /// The configured name servers; none while `resolv.conf` cannot be read.
-    var nameServers: [String] { files.error == nil ? files.configuration.servers : [] }
+    var nameServers: NameServerList {
+        NameServerList(addresses: files.error == nil ? files.configuration.servers : [], usesTCP: files.configuration.usesTCP)
+    }
 
     func add(_ host: String, askedAt: Int64) {
         if !files.prefersDNS, useHostsFile(for: host, askedAt: askedAt) { return }

@@ -54,12 +54,12 @@ public final class Resolver: Sendable {
         return isRunning ? known : .unavailable("the DNS resolver is not running")
     }
 
-    /// Gives the name servers in the order of `resolv.conf`, each as `address`, `address:port` or `[address]:port%zone`.
+    /// Gives the name servers of `resolv.conf`.
     ///
     /// - Parameter later: runs at most once, on any thread.
-    public func nameServers(later: @escaping @Sendable ([String]) -> Void) {
+    public func nameServers(later: @escaping @Sendable (NameServerList) -> Void) {
         let isRunning: Bool = runningThread()?.execute { later($0.nameServers) } ?? false
-        if !isRunning { later([]) }
+        if !isRunning { later(NameServerList()) }
     }
 
     /// Reports that a probe's own query has got records, or the response that there are none.
@@ -131,6 +131,14 @@ public struct ResolverSettings: Sendable {
         self.systemScope = systemScope
         self.outagePath = outagePath
     }
+}
+
+/// The name servers that a probe asks by itself.
+public struct NameServerList: Sendable {
+    /// In the order of `resolv.conf`, each as `address`, `address:port` or `[address]:port%zone`.
+    public var addresses: [String] = []
+    /// Whether `resolv.conf` has the option `use-vc`.
+    public var usesTCP: Bool = false
 }
 
 /// Which names go to the C library when DNS has no address for them. Each such lookup takes a thread.

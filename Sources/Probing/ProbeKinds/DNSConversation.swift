@@ -12,6 +12,8 @@ final class DNSConversation {
 
     private let query: DNSQuery
     private let servers: [Server]
+    /// Whether the node's own resolver is asked only over TCP.
+    private let usesTCP: Bool
     /// The query as the node's own resolver knows it; nil if the target names its server.
     private let own: RecordQuestion?
     private let run: ProbeRun
@@ -26,9 +28,13 @@ final class DNSConversation {
     private static let pause: Duration = .seconds(1)
     private static let queriesPerServer: Int = 3
 
-    init(_ query: DNSQuery, servers: [Server], own: RecordQuestion?, in run: ProbeRun, completion: @escaping (DNSMessage) -> Void) {
+    init(
+        _ query: DNSQuery, servers: [Server], usesTCP: Bool, own: RecordQuestion?, in run: ProbeRun,
+        completion: @escaping (DNSMessage) -> Void
+    ) {
         self.query = query
         self.servers = servers
+        self.usesTCP = usesTCP
         self.own = own
         self.run = run
         self.completion = completion
@@ -39,6 +45,7 @@ final class DNSConversation {
     func start() {
         if asksOwnResolver {
             run.onTimeout = { [self] in
+                run.retry = nil
                 if hasResponse { giveUp("did not respond in time") } else { blameZoneOrResolver() }
             }
         }
@@ -53,7 +60,7 @@ final class DNSConversation {
         run.after(min(Self.pause, run.remaining / 3)) { [self, turn = sentQueries] in
             if sentQueries == turn { askNextServer() }
         }
-        send(to: position)
+        if usesTCP { sendOverTCP(to: position) } else { send(to: position) }
     }
 
     private func send(to position: Int) {
@@ -66,6 +73,16 @@ final class DNSConversation {
                 // Ignore a datagram with another ID, because it may be a late response to an earlier user of this port.
                 if !hasResponse, bytes.starts(with: message.prefix(2)) { received(bytes, from: position) }
             }, unreachable: unreachable)
+    }
+
+    private func sendOverTCP(to position: Int) {
+        run.retry = { [self] _ in
+            drop(position, "cannot be reached over TCP")
+            return true
+        }
+        exchangeOverTCP(with: position) { [self] bytes in
+            if !hasResponse { received(bytes, from: position) }
+        }
     }
 
     private func received(_ bytes: [UInt8], from position: Int) {
@@ -84,17 +101,22 @@ final class DNSConversation {
                 return true
             }
         }
+        exchangeOverTCP(with: position) { [self] bytes in
+            guard let response = DNSMessage(bytes) else { return failAsMalformed() }
+            if asksOwnResolver, !Self.isConclusive(response) { giveUp("fails over TCP") } else { finish(response) }
+        }
+    }
+
+    private func exchangeOverTCP(with position: Int, then: @escaping ([UInt8]) -> Void) {
         run.connect(to: [servers[position].address], port: servers[position].port) { [self] connection in
-            run.exchange(query: query.message(id: .random(in: .min ... .max)), over: connection) { [self] bytes in
-                guard let response = DNSMessage(bytes) else { return failAsMalformed() }
-                if asksOwnResolver, !Self.isConclusive(response) { giveUp("fails over TCP") } else { finish(response) }
-            }
+            run.exchange(query: query.message(id: .random(in: .min ... .max)), over: connection, then: then)
         }
     }
 
     private func finish(_ response: DNSMessage) {
         hasResponse = true
         run.retry = nil
+        run.closeSockets()
         if let own, Self.isConclusive(response) { run.resolver.noteResponse(to: own) }
         completion(response)
     }

@@ -26,11 +26,11 @@ struct DNSLookupProbe: CheckedKind {
         run.metrics = DNSProbe.Metrics()
         guard let (query, server) = run.parsedAddress(question) else { return }
         let own: RecordQuestion? = server == nil ? RecordQuestion(name: run.address, type: lookup.type) : nil
-        func ask(_ servers: [DNSConversation.Server]) {
-            DNSConversation(query, servers: servers, own: own, in: run) { judge($0, run) }.start()
+        func ask(_ servers: [DNSConversation.Server], usesTCP: Bool) {
+            DNSConversation(query, servers: servers, usesTCP: usesTCP, own: own, in: run) { judge($0, run) }.start()
         }
         guard let named = server else { return run.findNameServers(then: ask) }
-        run.resolve(named, .any) { ask([(address: $0[0], port: named.port ?? 53)]) }
+        run.resolve(named, .any) { ask([(address: $0[0], port: named.port ?? 53)], usesTCP: false) }
     }
 
     private func question(about name: String) throws(AddressError) -> (query: DNSQuery, server: HostPort?) {

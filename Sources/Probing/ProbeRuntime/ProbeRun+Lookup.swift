@@ -63,17 +63,17 @@ extension ProbeRun {
     }
 
     /// Finds the name servers of the node's own resolver: at least one. Without any, the run has no result.
-    public func findNameServers(then: @escaping ([(address: NetworkAddress, port: UInt16)]) -> Void) {
+    public func findNameServers(then: @escaping ([(address: NetworkAddress, port: UInt16)], _ usesTCP: Bool) -> Void) {
         guard !isFinished else { return }
-        let resume = continuation { [self] (texts: [String]) in
-            let servers: [(address: NetworkAddress, port: UInt16)] = texts.compactMap { text in
+        let resume = continuation { [self] (list: NameServerList) in
+            let servers: [(address: NetworkAddress, port: UInt16)] = list.addresses.compactMap { text in
                 let server: Substring = text.prefix { $0 != "%" }
                 guard case .success(let parsed) = Result(catching: { try HostPort(String(server), allowed: "") }),
                     let address = NetworkAddress(numeric: parsed.host + String(text[server.endIndex...]))
                 else { return nil }
                 return (address: address, port: parsed.port ?? 53)
             }
-            if servers.isEmpty { giveUp(.resolver("the DNS resolver has no usable name server")) } else { then(servers) }
+            if servers.isEmpty { giveUp(.resolver("the DNS resolver has no usable name server")) } else { then(servers, list.usesTCP) }
         }
         worker.environment.resolver.nameServers(later: resume)
     }

@@ -232,13 +232,16 @@ public final class ProbeRun {
     ///   - doubt: why the failure may concern only this prober.
     public func fail(_ problem: TargetProblem, _ detail: String, doubt: FailureDoubt? = nil) {
         if let retry = retry.take(), remaining > .zero {
-            for socket in sockets { socket.close() }
+            closeSockets()
             if retry(problem) { return }
         }
         // Name the redirect's host, unless the detail already does, as it does for a wrong status.
         let place: String? = redirectHost.flatMap { detail.contains("://" + $0) ? nil : ", after a redirect to \($0)" }
         finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail + (place ?? ""), doubt: doubt)
     }
+
+    /// Closes all sockets of the run, so that none of them can fail it any more.
+    public func closeSockets() { for socket in sockets { socket.close() } }
 
     /// Finishes without a result, because of trouble at the prober.
     public func giveUp(_ reason: String) { giveUp(.other(reason)) }
@@ -261,7 +264,7 @@ public final class ProbeRun {
         endPhase()
         let onFinish = onFinish.take()
         onFinish?()
-        for socket in sockets { socket.close() }
+        closeSockets()
         for timer in timers { loop.cancel(timer) }
         loop.cancel(deadlineTimer)
         sockets = []

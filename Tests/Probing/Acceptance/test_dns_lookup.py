@@ -7,7 +7,7 @@ import pytest
 from alertmanagers import Alertmanager, Webhook
 from labelled_servers import ADDRESSES, MX, NameServer, write_groups
 from programs import eventually, free_addresses
-from scripted_dns import NS, SERVFAIL, record, start_name_server
+from scripted_dns import NS, NXDOMAIN, SERVFAIL, A, record, start_name_server
 
 KEY = "v=DKIM1; p=" + "Ab" * 400
 SPF = "v=spf1 " + "include:spf.mail.example " * 8
@@ -21,6 +21,16 @@ RECORDS = [*ADDRESSES, MX, "--cname=www.shop.example,shop.example", "--txt-recor
 @pytest.fixture(scope="module")
 def server(stack, network, tmp_path_factory):
     return NameServer(stack, tmp_path_factory.mktemp("dns"), *RECORDS)
+
+
+@pytest.fixture(scope="module")
+def servers_without_udp(stack, network):
+    def works(query):
+        return [query.response(record(A, bytes([192, 0, 2, 1]))) if query.name == "shop.example" else query.response(code=NXDOMAIN)]
+    addresses = {"works": "127.0.0.5", "silent": "127.0.0.6", "failing": "127.0.0.7", "dead": "127.0.0.8"}
+    for name, respond in {"works": works, "silent": lambda _: [], "failing": lambda query: [query.response(code=SERVFAIL)]}.items():
+        start_name_server(stack, lambda query, respond=respond: respond(query) if query.over_tcp else [], addresses[name])
+    return addresses
 
 
 def probe(binary, network, name, timeout="60s", **labels):
@@ -97,6 +107,18 @@ def test_a_resolver_with_only_its_cache_is_down_only_if_it_is_named(binary, netw
         assert words in output and "down" not in output, output
         assert verdict in probe(binary, network, "shop.example", timeout="2s", server="127.0.0.3")[1]
     eventually(check, seconds=30)
+
+
+@pytest.mark.parametrize(("servers", "name", "words"), [
+    (["works"], "shop.example", "\nup"), (["dead", "silent", "failing", "works"], "shop.example", "\nup"),
+    (["works"], "gone.example", "down: rcode NXDOMAIN"), (["dead"], "shop.example", "the DNS resolver cannot be reached over TCP"),
+    (["failing", "dead"], "shop.example", "the DNS resolver responded with SERVFAIL"),
+], ids=str)
+def test_the_nodes_resolver_is_asked_over_tcp_if_its_options_say_so(binary, network, servers_without_udp, servers, name, words):
+    lines = [f"nameserver {servers_without_udp[server]}\n" for server in servers]
+    (network.directory / "resolv.conf").write_text("".join(lines) + "options use-vc\n")
+    output = probe(binary, network, name, timeout="20s")[1]
+    assert words in output and ("down" in output) == ("down" in words), output
 
 
 def test_a_deleted_mx_record_pages(network, cleanup, tmp_path, start_cluster):
