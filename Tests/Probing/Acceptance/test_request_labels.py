@@ -84,6 +84,21 @@ def test_a_label_that_defeats_a_check_is_refused(binary, tmp_path, module, label
     assert result.returncode == (2 if words else 0) and (words in output if words else "empty body" not in output), output
 
 
+def test_a_target_is_unknown_while_an_edited_module_conflicts_with_its_labels(tmp_path, start_cluster, shop):
+    def use(module):
+        (tmp_path / "next.yml").write_text(json.dumps({"modules": {"own": MODULES["modules"][module]}}))
+        (tmp_path / "next.yml").rename(tmp_path / "modules.yml")
+    use("plain")
+    labels = {"module": "own", "quorum_headers": "X-Token: hush"}
+    write_groups(tmp_path / "targets.json", *((shop.url, labels | {"member": one, "quorum_method": one}) for one in ("HEAD", "POST")))
+    cluster = start_cluster("--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=500ms", names="a")
+    cluster.wait_for({"HEAD": "up", "POST": "up"})
+    use("checking")
+    assert "sees an empty body" in cluster.wait_for({"HEAD": "unknown", "POST": "up"})["HEAD"]["detail"]
+    use("plain")
+    cluster.wait_for({"HEAD": "up", "POST": "up"})
+
+
 @pytest.mark.parametrize("module", ["http_2xx", "plain"])
 def test_only_the_targets_echo_is_masked(probe, shop, module):
     def output(path, **labels):

@@ -53,18 +53,22 @@ public struct TargetModules {
         }
         let applied: any ProbeKind = kind?.applying(checks) ?? module.kind
         var advice: [String] = []
+        var conflicts: [String] = []
         if checks.request.method == "HEAD" {
-            unusable += emptyBodies(among: usable, because: "\(Target.Check.method.rawValue) is HEAD")
+            conflicts += emptyBodies(among: usable, because: "\(Target.Check.method.rawValue) is HEAD")
         } else if (applied as? HTTPProbe)?.receivesBody == false {
             advice = emptyBodies(among: usable, because: "the module \(target.module.quoted) uses the method HEAD")
         }
-        unusable += (module.kind as? HTTPProbe)?.conflicts(with: checks) ?? []
+        conflicts += (module.kind as? HTTPProbe)?.conflicts(with: checks) ?? []
         let host: String? = checks.request.headers.first { $0.name.lowercased() == "host" }?.value.revealed
         if let host, !target.hostname.isEmpty, host != target.hostname {
-            unusable.append("the label \(Target.Check.headers.rawValue) sets a Host that differs from the target's hostname")
+            conflicts.append("the label \(Target.Check.headers.rawValue) sets a Host that differs from the target's hostname")
         }
+        unusable += conflicts
         func refusal(_ reason: String) -> Checked { (.failure(ModuleUnavailable(isDefined: true, description: reason)), unusable, []) }
         if isImported, let error = labels.compactMap(TargetChecks.error(ofImporting:)).first { return refusal(error) }
+        // A list with such a conflict is refused, but a later edit of the module can cause one. The probe would then check too little.
+        if let conflict = conflicts.first { return refusal(conflict) }
         // A bad check makes only an imported target unusable. Files and `watch apply` refuse bad values, so any other target got its value
         // from an old store, in which it was an ordinary label.
         if isImported, let error = checks.errors.first { return refusal(error) }
