@@ -87,7 +87,7 @@ struct Probe: AsyncParsableCommand {
         }
         var checked: TargetModules = TargetModules(modules)
         let remarks: [String] = target.labels.compactMap { SettingLabel.complaint(about: $0) ?? SettingLabel.advice(about: $0) }
-        for cause in checked.ignoredChecks(of: target) + remarks {
+        for cause in checked.ignoredChecks(of: target) + checked.advice(about: target) + remarks {
             StandardError.write("warning: " + cause)
         }
         var settings: ProbeSettings = ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)")

@@ -35,6 +35,7 @@ public struct HTTPProbe: ConfigurableKind {
     }
 
     var receivesBody: Bool { method != "HEAD" }
+    var usesGET: Bool { method == "GET" }
 
     /// Whether the server may compress the body, which the module's validators then read as it arrives.
     private var readsCompressedBody: Bool {

@@ -1,4 +1,5 @@
 import Addresses
+import DocumentFiles
 
 /// What a target's labels say about its HTTP request. Where a property is nil, the target's module decides.
 ///
@@ -10,6 +11,8 @@ public struct LabelledRequest: Sendable {
     public private(set) var headers: [HeaderOption] = []
 
     private static let maximumMethodBytes: Int = 32
+    /// A method that narrowly misses one of these is a typo. Others, such as `PROPFIND` and `PURGE`, are allowed.
+    private static let usualMethods: [String] = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
     /// The headers that say where a message ends, or what becomes of its connection. The client sets them itself.
     private static let framingHeaders: Set<String> = [
         "connection", "content-length", "keep-alive", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
@@ -24,6 +27,10 @@ public struct LabelledRequest: Sendable {
         let isWord: Bool = text.utf8.allSatisfy { $0.isLetter || $0 == UInt8(ascii: "-") }
         guard isWord, (1...Self.maximumMethodBytes).contains(text.utf8.count), name != "CONNECT" else {
             return "allowed: a method such as POST or HEAD, but not CONNECT"
+        }
+        if !Self.usualMethods.contains(name) {
+            let meant: String? = Self.usualMethods.first { $0.sorted() == name.sorted() || NearestName.edits(from: name, to: $0) == 1 }
+            if let meant { return "did you mean \(meant)?" }
         }
         method = name
         return nil

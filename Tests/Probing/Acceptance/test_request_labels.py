@@ -84,6 +84,22 @@ def test_a_label_that_defeats_a_check_is_refused(binary, tmp_path, module, label
     assert result.returncode == (2 if words else 0) and (words in output if words else "empty body" not in output), output
 
 
+@pytest.mark.parametrize(("module", "labels", "status", "words"), [
+    ("http", {"quorum_method": "PSOT"}, 2, "did you mean POST?"), ("http", {"quorum_method": "option"}, 2, "did you mean OPTIONS?"),
+    *(("http", {"quorum_method": method}, 0, "") for method in ["PUT", "PROPFIND", "PURGE", "LIST", "QUERY"]),
+    ("http", {"quorum_request_body": "a"}, 0, "did you mean to set quorum_method?"),
+    ("plain", {"quorum_request_body": "a"}, 0, "did you mean to set quorum_method?"),
+    ("http", {"quorum_request_body": "a", "quorum_method": "GET"}, 0, ""), ("own", {"quorum_request_body": "a"}, 0, ""),
+], ids=str)
+def test_a_mistyped_or_forgotten_method_is_named(binary, tmp_path, shop, module, labels, status, words):
+    (tmp_path / "modules.yml").write_text(json.dumps(MODULES))
+    write_groups(tmp_path / "targets.json", (shop.url, {"module": module} | labels))
+    result = subprocess.run([binary, "check-config", "--watch.file=targets.json", "--probe.config-file=modules.yml"], cwd=tmp_path,
+                            capture_output=True, text=True, timeout=150)
+    output = result.stdout + result.stderr
+    assert result.returncode == status and (words in output if words else "did you mean" not in output), output
+
+
 def test_a_target_is_unknown_while_an_edited_module_conflicts_with_its_labels(tmp_path, start_cluster, shop):
     def use(module):
         (tmp_path / "next.yml").write_text(json.dumps({"modules": {"own": MODULES["modules"][module]}}))

@@ -59,6 +59,10 @@ public struct TargetModules {
         } else if (applied as? HTTPProbe)?.receivesBody == false {
             advice = emptyBodies(among: usable, because: "the module \(target.module.quoted) uses the method HEAD")
         }
+        if checks.request.body != nil, checks.request.method == nil, (module.kind as? HTTPProbe)?.usesGET ?? true {
+            advice.append(
+                "the label \(Target.Check.requestBody.rawValue) is sent with GET; did you mean to set \(Target.Check.method.rawValue)?")
+        }
         conflicts += (module.kind as? HTTPProbe)?.conflicts(with: checks) ?? []
         let host: String? = checks.request.headers.first { $0.name.lowercased() == "host" }?.value.revealed
         if let host, !target.hostname.isEmpty, host != target.hostname {
