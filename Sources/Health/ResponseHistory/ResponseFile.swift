@@ -6,7 +6,7 @@ import SQLite
 /// Every call may block on the disk.
 ///
 ///     var file = ResponseFile(directory: storage, tally: tally) { true }
-///     file.follow(targets, ids: ids, isCurrent: true)
+///     file.follow(targets, ids: ids, lastID: lastID, isCurrent: true)
 ///     file.writeEndedHours()
 ///     file.reply(to: query)
 ///     file.flush()
@@ -20,11 +20,18 @@ public struct ResponseFile: Sendable {
     /// Nil until the file has been read.
     private var index: SeriesIndex?
     /// The list that waits for `index`.
-    private var waitingList: (targets: [Target], ids: [TargetID], isCurrent: Bool)?
+    private var waitingList: List?
     /// The counts that have left the tally and are not in the file yet, oldest hour first.
     private var unwritten: [(hour: Int64, counts: [Slot: ResponseCounts])] = []
     private var failure: String?
     private var isWriteOwed: Bool = false
+
+    private struct List {
+        let targets: [Target]
+        let ids: [TargetID]
+        let lastID: TargetID
+        let isCurrent: Bool
+    }
 
     public static let name: String = "response-times.sqlite"
     /// For how many targets the sums are in memory at once.
@@ -56,9 +63,10 @@ public struct ResponseFile: Sendable {
     ///
     /// - Parameters:
     ///   - ids: ascending.
+    ///   - lastID: the greatest ID that any target has had.
     ///   - isCurrent: false while the node replays its log after a start. The list may then be older than the one that the file knows.
-    public mutating func follow(_ targets: [Target], ids: [TargetID], isCurrent: Bool) {
-        waitingList = (targets, ids, isCurrent)
+    public mutating func follow(_ targets: [Target], ids: [TargetID], lastID: TargetID, isCurrent: Bool) {
+        waitingList = List(targets: targets, ids: ids, lastID: lastID, isCurrent: isCurrent)
         load()
     }
 
@@ -141,12 +149,13 @@ public struct ResponseFile: Sendable {
             }
         }
         guard let former = index, let list = waitingList.take() else { return }
-        guard list.isCurrent || !former.ids.isEmpty else {
+        let mayBeOlder: Bool = !list.isCurrent && list.lastID <= former.lastID && former.ids.isEmpty
+        guard !mayBeOlder else {
             index?.recognise(list.targets, ids: list.ids)
             return
         }
         if !former.ids.isEmpty, tally.hasClosedHour { writeEndedHours() }
-        index?.follow(list.targets, ids: list.ids)
+        index?.follow(list.targets, ids: list.ids, lastID: list.lastID)
         // The counts of a removed target, and those that a new twin shares, stay in the former slot.
         let moved: [TargetID] = zip(former.ids, former.listed).compactMap { index?.series(of: $0)?.slot != $1.slot ? $0 : nil }
         setAside([tally.take(moved)], by: former)

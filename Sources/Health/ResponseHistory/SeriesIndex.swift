@@ -21,6 +21,8 @@ struct SeriesIndex: Sendable {
     private var recognised: [TargetID: Int] = [:]
     /// The series of removed targets, each with the `runningHours` of its removal.
     private var departed: [(series: Series, at: Int64)] = []
+    /// The `TargetSet.lastID` of the last list. A list with a greater one is newer.
+    private(set) var lastID: TargetID = TargetID(0)
     private var nextSlot: Slot = 0
     /// In how many hours this node has run. Series expire by this count, so that no wrong clock deletes one.
     private var runningHours: Int64 = 0
@@ -65,7 +67,7 @@ struct SeriesIndex: Sendable {
     ///
     /// - Parameter newIDs: ascending.
     /// - Complexity: O(n log n)
-    mutating func follow(_ newTargets: [Target], ids newIDs: [TargetID]) {
+    mutating func follow(_ newTargets: [Target], ids newIDs: [TargetID], lastID newLastID: TargetID) {
         let keys: [Series.Keys] = zip(newIDs, newTargets).map { id, target in
             ids.position(of: id).flatMap { targets[$0] == target ? listed[$0].keys : nil } ?? Series.Keys(target)
         }
@@ -96,6 +98,7 @@ struct SeriesIndex: Sendable {
         }
         listed = continued
         ids = newIDs
+        lastID = newLastID
         recognised = [:]
         targets = newTargets
     }
@@ -144,6 +147,7 @@ struct SeriesIndex: Sendable {
 
     init?(packed: [UInt8]) {
         var reader: PackedReader = PackedReader(packed)
+        lastID = TargetID(UInt32(reader.number(atMost: Int64(UInt32.max))))
         nextSlot = Slot(reader.number(atMost: Int64(Slot.max)))
         runningHours = reader.number()
         lastHour = reader.number()
@@ -154,7 +158,7 @@ struct SeriesIndex: Sendable {
 
     var packed: [UInt8] {
         var bytes: [UInt8] = []
-        for number in [Int64(nextSlot), runningHours, lastHour, Int64(listed.count)] { bytes.pack(number) }
+        for number in [Int64(lastID.rawValue), Int64(nextSlot), runningHours, lastHour, Int64(listed.count)] { bytes.pack(number) }
         for series in listed { series.pack(into: &bytes) }
         bytes.pack(Int64(departed.count))
         for (series, at) in departed {

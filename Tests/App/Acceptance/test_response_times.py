@@ -154,6 +154,31 @@ def test_the_history_outlives_restarts_a_rename_and_a_lost_machine(start_cluster
     eventually(lambda: has_the_closed_hour({**closed, "a": 0}))
 
 
+def test_a_node_without_a_quorum_keeps_the_counts_of_a_target_that_its_file_lacks(start_cluster, cleanup, tmp_path):
+    write_list(tmp_path, {"site": (start_timed_site(cleanup), {})})
+    cluster = start_cluster(*FLAGS, "--raft.snapshot-entries=100", "--health.interval=100ms")
+    cluster.wait_for({"site": "up"})
+    listed = cluster.metrics()["quorum_raft_commit_index"]
+
+    def has_a_snapshot():
+        """Without a leader, a node knows only the targets of its snapshot."""
+        assert cluster.metrics()["quorum_raft_snapshot_last_index"] >= listed
+    eventually(has_a_snapshot)
+    # A later snapshot shows that this one is on the disk.
+    listed = cluster.metrics()["quorum_raft_snapshot_last_index"] + 1
+    eventually(has_a_snapshot)
+    for name in "abc":
+        cluster.kill(name)
+    path = tmp_path / "a/response-times.sqlite"
+    path.unlink(missing_ok=True)
+    cluster.start("a")
+    before = counts(cluster, "site", 5, probers="a")
+    stop(cluster, "a")
+    assert path.exists()
+    cluster.start("a")
+    assert counts(cluster, "site", 1, probers="a")["a"] >= before["a"]
+
+
 def test_a_damaged_file_costs_only_this_history(start_cluster, cleanup, tmp_path):
     write_list(tmp_path, {"site": (start_timed_site(cleanup), {})})
     cluster = start_cluster(*FLAGS, names="a")

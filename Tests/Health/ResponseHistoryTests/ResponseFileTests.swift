@@ -33,7 +33,11 @@ private final class Node: @unchecked Sendable {
             lastID += 1
             return (listed.first { ($0.target.name, $0.target.address) == (target.name, target.address) }?.id ?? TargetID(lastID), target)
         }.sorted { $0.id < $1.id }
-        if isRunning { file.follow(listed.map(\.target), ids: listed.map(\.id), isCurrent: true) }
+        if isRunning { tell(isCurrent: true) }
+    }
+
+    private func tell(isCurrent: Bool) {
+        file.follow(listed.map(\.target), ids: listed.map(\.id), lastID: TargetID(lastID), isCurrent: isCurrent)
     }
 
     func wait(hours: Int64) {
@@ -44,13 +48,16 @@ private final class Node: @unchecked Sendable {
 
     func probe(times: Int = 1) { for (id, _) in listed { for _ in 0..<times { tally.add(.success(.milliseconds(20)), of: id) } } }
 
-    func restart(isClean: Bool, isTimeKnown: Bool = true, replaying: [Target] = [], meanwhile: () throws -> Void = {}) throws {
+    func restart(
+        isClean: Bool, isTimeKnown: Bool = true, catchesUp: Bool = true, replaying: [Target] = [], meanwhile: () throws -> Void = {}
+    ) throws {
         if isClean { file.flush() }
         try meanwhile()
         tally = ResponseTally()
         file = open()
-        file.follow(replaying, ids: replaying.indices.map { TargetID(UInt32($0 + 1)) }, isCurrent: false)
-        file.follow(listed.map(\.target), ids: listed.map(\.id), isCurrent: true)
+        let ids = replaying.indices.map { TargetID(UInt32($0 + 1)) }
+        file.follow(replaying, ids: ids, lastID: ids.last ?? TargetID(0), isCurrent: false)
+        tell(isCurrent: catchesUp)
         tally.advance(to: isTimeKnown ? now : WallTime(milliseconds: 0), isKnown: isTimeKnown)
     }
 
@@ -142,6 +149,19 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         node.probe()
         try node.restart(isClean: true, replaying: [site("web", "https://x.example")])
         #expect(node.probes() == ["web": 11, "legacy": 1])
+    }
+
+    @Test func `a node that never catches up keeps the counts of targets that are newer than its file`() throws {
+        let node = try Node([site("a"), site("old")])
+        node.probe(times: 10)
+        try node.restart(isClean: true)
+        node.list([site("a"), site("renamed", "https://old.example"), site("new")])
+        for isClean in [false, true] {
+            try node.restart(isClean: isClean, catchesUp: false)
+            node.probe()
+        }
+        try node.restart(isClean: true)
+        #expect(node.probes() == ["a": 12, "renamed": 12, "new": 2])
     }
 
     @Test func `a hung disk moves no probe to another hour`() throws {
