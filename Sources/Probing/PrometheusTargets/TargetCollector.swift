@@ -137,7 +137,8 @@ struct TargetCollector {
         named.hostname = hostname
         let name = named.name(qualifiedBy: module)
         let allowsBuiltIn = settings.modules == nil && hostname.isEmpty && !settings.knownModules.contains(module)
-        if allowsBuiltIn, let builtIn = BuiltInModule(named: module) {
+        // The target of a blackbox_exporter's DNS module is a name server. `dns_lookup` would only look up that server's name.
+        if allowsBuiltIn, module != Target.dnsLookup, let builtIn = BuiltInModule(named: module) {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
         } else if settings.modules?.contains(module) == true || settings.knownAddresses[knownName(of: name, written: address)] != nil {
             // Keep an already imported target even if its module is missing here. Otherwise one node's outdated module file would remove

@@ -32,6 +32,7 @@ from collections.abc import Callable
 from contextlib import ExitStack
 
 import pytest
+from network import Network
 from programs import eventually, serve
 
 FAST = ["--watch.prometheus-interval", "300ms", "--watch.interval", "1s"]
@@ -45,7 +46,7 @@ class Source(http.server.BaseHTTPRequestHandler):
         else:
             status = self.server.status if self.headers["Authorization"] == self.server.authorization else 401
         targets = [{"scrapePool": self.server.pool, "labels": {"job": "web"}, "scrapeInterval": "1s", "scrapeTimeout": "60s",
-                    "scrapeUrl": f"http://127.0.0.1:9115/probe?module=http_2xx&target={url}"} for url in self.server.targets]
+                    "scrapeUrl": f"http://127.0.0.1:9115/probe?module={self.server.module}&target={url}"} for url in self.server.targets]
         targets.append({"scrapePool": "node", "labels": {"job": "node"}, "scrapeUrl": "http://127.0.0.1:9100/metrics"})
         body = json.dumps({"status": "success", "data": {"activeTargets": targets, "yaml": "scrape_configs: [{job_name: web}]"},
                            "warnings": self.server.warnings}).encode()
@@ -64,7 +65,7 @@ def source(stack, targets, tls=None):
         server.socket = tls.wrap_socket(server.socket, server_side=True)
     server.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
     server.status, server.authorization, server.targets, server.warnings = 200, None, targets, []
-    server.paths, server.pool = set(), "web"
+    server.paths, server.pool, server.module = set(), "web", "http_2xx"
     return serve(stack, server)
 
 
@@ -135,6 +136,15 @@ def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropp
         # Its finding ends with the node's next report.
         assert second.url not in cluster.get("/metrics")
     eventually(is_dropped)
+
+
+def test_a_job_whose_own_module_is_called_dns_lookup_gets_no_built_in_probe(cleanup, tmp_path, start_cluster):
+    network = Network(cleanup, tmp_path)
+    server = source(cleanup, ["ns1.example"])
+    server.module = "dns_lookup"
+    cluster = start_cluster(*FAST, "--watch.prometheus", server.url, names="a", launcher=lambda _: network.launcher)
+    wait_for_source(cluster, server, "is not in --probe.config-file")
+    assert cluster.targets() == {}
 
 
 def test_a_partial_list_adds_targets_and_removes_none(cleanup, start_cluster):
