@@ -77,11 +77,16 @@ func wireDates(_ dates: MaintenanceDates) -> WireMaintenanceDates {
     }
     wire.expiredPlans = dates.expiredPlans.map(wirePlan)
     if let time = dates.jumpedAt { wire.jumpedAtMilliseconds = time.milliseconds }
+    wire.announced = dates.announcements.map(\.plan)
+    wire.announcedWallMilliseconds = dates.announcements.map(\.wall.milliseconds)
     return wire
 }
 
 func readDates(_ wire: WireMaintenanceDates, _ field: String) throws(WireFormatError) -> MaintenanceDates {
     try checkedCount(wire.expiredPlans.count, field + ".expired_plans", limit: MaintenanceSchedule.maximumPlans)
+    guard wire.announced.count == wire.announcedWallMilliseconds.count else {
+        throw .missing(field: field + ".announced_wall_milliseconds")
+    }
     return MaintenanceDates(
         deadlines: try wire.deadlines.map { deadline throws(WireFormatError) in
             MaintenanceDates.Deadline(
@@ -90,5 +95,8 @@ func readDates(_ wire: WireMaintenanceDates, _ field: String) throws(WireFormatE
                 targets: deadline.targets.map { TargetID($0) }, members: deadline.members.map { NodeID($0) })
         },
         expiredPlans: try wire.expiredPlans.map { plan throws(WireFormatError) in try readPlan(plan, field + ".expired_plans") },
-        jumpedAt: wire.hasJumpedAtMilliseconds ? try checkedTime(wire.jumpedAtMilliseconds, field + ".jumped_at_milliseconds") : nil)
+        jumpedAt: wire.hasJumpedAtMilliseconds ? try checkedTime(wire.jumpedAtMilliseconds, field + ".jumped_at_milliseconds") : nil,
+        announcements: zip(wire.announced, wire.announcedWallMilliseconds).map {
+            MaintenanceDates.Announcement(plan: $0, wall: WallTime(milliseconds: $1))
+        })
 }

@@ -7,6 +7,7 @@ public struct AtomFeed: Equatable, Sendable {
     public let author: String
     /// The entries, with the latest update first.
     public let entries: [Entry]
+    public let updated: Timestamp
 
     public struct Entry: Equatable, Sendable {
         /// An absolute IRI that never changes.
@@ -38,11 +39,12 @@ public struct AtomFeed: Equatable, Sendable {
     /// The links are relative, because a node does not know the host and the path under which a proxy serves it.
     private static let pageLink: String = #"<link rel="alternate" type="text/html" href="./"/>"#
 
-    public init(id: String, title: String, author: String, entries: [Entry]) {
+    public init(id: String, title: String, author: String, entries: [Entry], dateIfEmpty: Timestamp) {
         self.id = id
         self.title = title
         self.author = author
         self.entries = entries.sorted { ($0.updated, $0.id) > ($1.updated, $1.id) }
+        updated = entries.map(\.updated).max() ?? dateIfEmpty
     }
 
     public var xml: String {
@@ -50,7 +52,7 @@ public struct AtomFeed: Equatable, Sendable {
         <?xml version="1.0" encoding="utf-8"?>
         <feed xmlns="http://www.w3.org/2005/Atom" xml:lang="en">
         <id>\(id.xmlText)</id><title type="text">\(title.xmlText)</title><author><name>\(author.xmlText)</name></author>
-        <updated>\(entries.first?.updated ?? Timestamp(milliseconds: 0))</updated>
+        <updated>\(updated)</updated>
         <link rel="self" type="application/atom+xml" href="feed.atom"/>\(Self.pageLink)
         \(entries.map(\.xml).joined(separator: "\n"))
         </feed>

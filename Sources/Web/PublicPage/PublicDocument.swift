@@ -81,10 +81,13 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
     public struct Planned: Encodable, Equatable, Sendable {
         public let start: Timestamp
         public let end: Timestamp
+        /// When the plan was made; absent while the cluster does not know that.
+        public let announced: Timestamp?
 
-        public init(start: Timestamp, end: Timestamp) {
+        public init(start: Timestamp, end: Timestamp, announced: Timestamp?) {
             self.start = start
             self.end = end
+            self.announced = announced
         }
     }
 

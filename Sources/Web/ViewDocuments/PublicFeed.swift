@@ -14,17 +14,17 @@ package enum PublicFeed {
         // This has only half of the bits of the cluster's ID, so no reader can work that ID out.
         let origin: UInt64 = NameKey.of(cluster.description)
         var outages: [Timestamp: [(title: String, outage: PublicDocument.Outage)]] = [:]
-        var plans: [Timestamp: [(title: String, end: Timestamp)]] = [:]
+        var plans: [Timestamp: [(title: String, plan: PublicDocument.Planned)]] = [:]
         for target in document.targets {
             for outage in target.outages { outages[outage.start, default: []].append((target.title, outage)) }
-            for plan in target.plannedMaintenance { plans[plan.start, default: []].append((target.title, plan.end)) }
+            for plan in target.plannedMaintenance { plans[plan.start, default: []].append((target.title, plan)) }
         }
         var entries: [AtomFeed.Entry] = document.notices.map { entry(notice: $0) }
         entries += outages.map { entry(outages: $0.value, start: $0.key) }
         entries += plans.map { entry(plans: $0.value, start: $0.key, origin: origin, now: now) }
         return AtomFeed(
             id: id("feed \(origin)"), title: document.name.map { "\($0): status" } ?? "Status", author: document.name ?? "Status",
-            entries: entries)
+            entries: entries, dateIfEmpty: startOfDay(now))
     }
 
     private static func entry(notice: PublicDocument.Notice) -> AtomFeed.Entry {
@@ -57,20 +57,25 @@ package enum PublicFeed {
 
     /// Unrelated clusters plan for the same round times, so a plan's ID needs `origin`. The other IDs lack it, and so outlive `recover`.
     ///
-    /// The cluster does not store when a plan was made. The start cannot stand in for that, because a reader that goes by dates would skip
-    /// all outages until then. So the entry is dated a week before the start. While that is still to come, the entry is dated whole
-    /// quarters before the start.
-    private static func entry(plans: [(title: String, end: Timestamp)], start: Timestamp, origin: UInt64, now: Timestamp) -> AtomFeed.Entry
-    {
-        let wait: Int64 = start.milliseconds - now.milliseconds
-        let quarter: Int64 = UptimeWindow.quarter.milliseconds
-        let isNear: Bool = wait <= UptimeWindow.week.milliseconds
-        let lead: Int64 = isNear ? UptimeWindow.week.milliseconds : (wait / quarter + 1) * quarter
-        let lines: [String] = plans.map { "Maintenance of \($0.title) is planned from \(start.utcText) to \($0.end.utcText)." }
+    /// The entry is dated when its latest plan was made. The start cannot stand in for that, because a reader that goes by dates would skip
+    /// all outages until then. A week before the start, the entry is updated as a reminder.
+    private static func entry(
+        plans: [(title: String, plan: PublicDocument.Planned)], start: Timestamp, origin: UInt64, now: Timestamp
+    ) -> AtomFeed.Entry {
+        let reminder: Timestamp = Timestamp(milliseconds: start.milliseconds - UptimeWindow.week.milliseconds)
+        let isNear: Bool = reminder <= now
+        let announced: Timestamp = plans.map { $0.plan.announced ?? startOfDay(now) }.max() ?? now
+        let lines: [String] = plans.map { "Maintenance of \($0.title) is planned from \(start.utcText) to \($0.plan.end.utcText)." }
         return AtomFeed.Entry(
             id: id("maintenance \(origin) \(start)"),
             title: "\(isNear ? "Upcoming" : "Planned") maintenance of \(subject(distinct(plans.map { $0.title }))) at \(start.utcText)",
-            lines: distinct(lines), published: nil, updated: Timestamp(milliseconds: start.milliseconds - lead))
+            lines: distinct(lines), published: plans.compactMap { $0.plan.announced }.min(),
+            updated: isNear ? max(announced, reminder) : announced)
+    }
+
+    /// Stands in for a date that is not known. Unlike `now`, it is the same on all nodes and in the next request.
+    private static func startOfDay(_ now: Timestamp) -> Timestamp {
+        Timestamp(milliseconds: now.milliseconds - now.milliseconds % UptimeWindow.day.milliseconds)
     }
 
     /// A time that is later with each further end. The first end counts as at least a second after the start, for readers that drop

@@ -67,7 +67,9 @@ package struct PublicSelection {
                 Self.timestamp(Self.end(ofMaintenanceUntil: $0, of: own, in: targetSet.schedule))
             }
             target.plannedMaintenance = plans.lazy.filter { $0.covers(own) }.prefix(Self.maximumPlans).map {
-                PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
+                PublicDocument.Planned(
+                    start: Self.timestamp($0.start), end: Self.timestamp($0.end),
+                    announced: view.maintenanceDates.announcement(of: $0).map(Self.timestamp))
             }
             target.latency = latencies[status.id]
             if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(status.id.rawValue), in: ledger, at: wall, to: &target) }

@@ -267,6 +267,28 @@ extension ClusterHealthView {
         #expect(view.maintenanceDates.expiredPlans.count == (isCorrected ? 1 : 0))
     }
 
+    @Test func `a plan keeps the date on which it was made, unless that date proves to be in the future`() throws {
+        var site = try Site()
+        func ages() -> [Int64?] {
+            let view = site.view
+            let dates = view.targetSet.schedule.upcoming.map { view.maintenanceDates.announcement(of: $0) }
+            return dates.map { date in date.map { (site.cluster.wall - $0.milliseconds) / hour } }
+        }
+        site.plan(in: 20 * day)
+        site.run(seconds: 2)
+        site.cutPower(for: 3 * hour)
+        try site.start(site.ids)
+        site.setClocks(2 * day)
+        site.run(seconds: 8)
+        site.plan(in: 21 * day)
+        site.run(seconds: 2)
+        #expect(ages() == [3, -47])
+        site.setClocks(0)
+        site.run(seconds: 8)
+        #expect(ages() == [3, 0])
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(site.view)) == site.view)
+    }
+
     @Test func `a member's plan goes on through a power cut, and so do the rounds`() throws {
         var site = try Site()
         site.plan(in: 0, for: 2 * hour, of: .member(NodeID(3)))

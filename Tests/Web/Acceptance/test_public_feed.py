@@ -47,15 +47,21 @@ def test_an_entry_is_the_same_everywhere_until_the_target_recovers(cleanup, tmp_
     urls = {name: public_url(cluster, name) for name in "abc"}
     wait_for(urls["a"], {"Store": "up", "Mail": "up"})
     entries(urls["a"], [])
+    assert datetime.fromisoformat(read(urls["a"]).feed.updated) > datetime.now(UTC) - timedelta(days=2)
     begin = datetime.now(UTC).replace(microsecond=0) + timedelta(days=1)
     for name in ["hush1", "hush2"]:
         cluster.succeed("maintenance", "on", name, f"--at={begin.isoformat()}", "--for=2h", "--reason=hushreason")
+
+    def has_dated_the_plan():
+        dates = [plan.get("announced") for plan in status(urls["a"])["targets"][0]["planned_maintenance"]]
+        assert dates and [entry.updated for entry in read(urls["a"]).entries] == dates
+    eventually(has_dated_the_plan)
     cluster.succeed("notice", "add", "We look into it.", "--for=2h")
     shop.kill()
     planned = "Upcoming maintenance of Mail at .* UTC"
     outage, notice, plan = entries(urls["a"], ["Store is down", "We look into it.", planned])
     assert outage.published == outage.updated == status(urls["a"])["targets"][1]["outages"][0]["start"]
-    assert datetime.fromisoformat(plan.updated) < datetime.now(UTC)
+    assert begin - timedelta(days=1, minutes=1) < datetime.fromisoformat(plan.updated) < datetime.now(UTC)
     text = request(f"{urls['a']}/feed.atom")[2]
     assert not re.search(r"hush|127\.|refused", text)
     wait_for_text(urls.values(), text)

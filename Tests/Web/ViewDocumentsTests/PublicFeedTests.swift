@@ -39,11 +39,29 @@ import ViewDocuments
         #expect(try entries([down("Shop", to: 0)]).map(\.updated) == [time(1)])
     }
 
+    private func planned(_ title: String, announced: Int64?) -> PublicDocument.Target {
+        var target = PublicDocument.Target(title: title, group: "", state: .up)
+        target.plannedMaintenance = [PublicDocument.Planned(start: time(100 * day), end: time(101 * day), announced: announced.map(time))]
+        return target
+    }
+
+    @Test func `a plan at short notice is dated when it was made, and a further plan updates its entry`() throws {
+        let targets = [planned("Shop", announced: 98 * day), planned("Mail", announced: 99 * day)]
+        let stages = try [1, 2].flatMap { try entries(Array(targets.prefix($0)), at: 99 * day) }
+        #expect(stages.map(\.updated) == [time(98 * day), time(99 * day)] && stages.map(\.published) == [time(98 * day), time(98 * day)])
+    }
+
+    @Test func `an empty feed and a plan without a date are dated today`() throws {
+        let document = PublicDocument(updatedAt: time(100), isStale: false, staleAfter: .zero, targets: [])
+        let midnight = time(-8 * 3_600)
+        #expect(PublicFeed.feed(of: document, cluster: ClusterID(high: 1, low: 2))?.updated == midnight)
+        #expect(try entries([planned("Shop", announced: nil)]).map(\.updated) == [midnight])
+    }
+
     @Test func `a plan keeps its ID, and is never dated in the future`() throws {
-        var target = PublicDocument.Target(title: "Shop", group: "", state: .up)
-        target.plannedMaintenance = [PublicDocument.Planned(start: time(100 * day), end: time(101 * day))]
+        let target = planned("Shop", announced: 0)
         let stages = try [0, 11, 92, 93, 99].flatMap { try entries([target], at: $0 * day) }
-        #expect(stages.map(\.updated) == [-80, 10, 10, 93, 93].map { time($0 * day) })
+        #expect(stages.map(\.updated) == [0, 0, 0, 93, 93].map { time($0 * day) })
         #expect(Set(stages.map(\.id)).count == 1)
         #expect(try entries([target], cluster: 2)[0].id != stages[0].id)
     }
@@ -56,7 +74,7 @@ import ViewDocuments
     @Test func `no character that XML forbids is written`() {
         let text = String(String.UnicodeScalarView((Array<UInt32>(0..<0x100) + [0xFFFE, 0xFFFF]).compactMap { Unicode.Scalar($0) }))
         let entry = AtomFeed.Entry(id: "urn:a", title: text, lines: [text], published: nil, updated: time(0))
-        let xml = AtomFeed(id: "urn:b", title: text, author: text, entries: [entry]).xml
+        let xml = AtomFeed(id: "urn:b", title: text, author: text, entries: [entry], dateIfEmpty: time(0)).xml
         #expect(xml.unicodeScalars.allSatisfy { $0 == "\n" || (0x20..<0xFFFE).contains($0.value) })
     }
 }

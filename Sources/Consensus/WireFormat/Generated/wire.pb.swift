@@ -1041,6 +1041,8 @@ struct WireMaintenanceDates: ProtobufMessage {
     private var _jumpedAtMilliseconds: UInt64?
     var jumpedAtMilliseconds: UInt64 { get { _jumpedAtMilliseconds ?? 0 } set { _jumpedAtMilliseconds = newValue } }
     var hasJumpedAtMilliseconds: Bool { _jumpedAtMilliseconds != nil }
+    var announced: [UInt64] = []
+    var announcedWallMilliseconds: [Int64] = []
     var unknownFields: [UInt8] = []
 
     struct Deadline: ProtobufMessage {
@@ -1080,6 +1082,10 @@ struct WireMaintenanceDates: ProtobufMessage {
             case 10: deadlines.append(try reader.message())
             case 18: expiredPlans.append(try reader.message())
             case 24: jumpedAtMilliseconds = try reader.uint64()
+            case 33: announced.append(try reader.fixed64())
+            case 34: try reader.packed(&announced) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+            case 40: announcedWallMilliseconds.append(try reader.sint64())
+            case 42: try reader.packed(&announcedWallMilliseconds) { reader throws(MalformedProtobuf) in try reader.sint64() }
             default: return false
         }
         return true
@@ -1088,6 +1094,8 @@ struct WireMaintenanceDates: ProtobufMessage {
         for value in deadlines { writer.tag(10); writer.message(value) }
         for value in expiredPlans { writer.tag(18); writer.message(value) }
         if let value = _jumpedAtMilliseconds { writer.tag(24); writer.uint64(value) }
+        if !announced.isEmpty { writer.tag(34); writer.packed(announced) { $0.fixed64($1) } }
+        if !announcedWallMilliseconds.isEmpty { writer.tag(42); writer.packed(announcedWallMilliseconds) { $0.sint64($1) } }
     }
 }
 

@@ -5,6 +5,8 @@ public import RaftCore
 /// A maintenance that an operator has set directly ends by cluster time, which stops while all nodes are down. So after such a stop, the
 /// maintenance gets a `Deadline`. And for seven running days after the wall time has jumped ahead, expired plans are kept here.
 ///
+/// The value also says when each upcoming plan was made. The plan itself cannot, because version 2.0 would give it another digest.
+///
 /// Replicas only store this value, and no digest covers it. `MaintenancePlanner` carries it out with ordinary entries.
 public struct MaintenanceDates: Equatable, Sendable {
     /// Sorted by the end of their maintenance.
@@ -13,6 +15,20 @@ public struct MaintenanceDates: Equatable, Sendable {
     public var expiredPlans: [MaintenancePlan]
     /// When the wall time last jumped ahead. Nil after seven running days.
     public var jumpedAt: ClusterTime?
+    /// One for each upcoming plan, sorted by `plan`.
+    public var announcements: [Announcement]
+
+    /// When a leader first saw a plan in the schedule.
+    public struct Announcement: Equatable, Sendable {
+        /// A hash of the plan's subject, start and end.
+        public let plan: UInt64
+        public let wall: WallTime
+
+        public init(plan: UInt64, wall: WallTime) {
+            self.plan = plan
+            self.wall = wall
+        }
+    }
 
     /// When one maintenance ends by the wall clock. It is dropped when the maintenance has also ended by cluster time.
     public struct Deadline: Equatable, Sendable {
@@ -39,11 +55,19 @@ public struct MaintenanceDates: Equatable, Sendable {
     /// The limit on the deadlines that remember a reason and who was in the maintenance. It keeps the value within one log entry.
     private static let maximumRemembered: Int = 500
 
-    public init(deadlines: [Deadline] = [], expiredPlans: [MaintenancePlan] = [], jumpedAt: ClusterTime? = nil) {
+    public init(
+        deadlines: [Deadline] = [], expiredPlans: [MaintenancePlan] = [], jumpedAt: ClusterTime? = nil, announcements: [Announcement] = []
+    ) {
         self.deadlines = deadlines
         self.expiredPlans = expiredPlans
         self.jumpedAt = jumpedAt
+        self.announcements = announcements
     }
+
+    /// When an upcoming plan was made. Nil until the next round, and for a plan that only a leader of version 2.0 has seen.
+    public func announcement(of plan: MaintenancePlan) -> WallTime? { announcement(of: plan.key) }
+
+    private func announcement(of key: UInt64) -> WallTime? { announcements.position(of: key, by: \.plan).map { announcements[$0].wall } }
 
     func deadline(of maintenance: Membership.Maintenance) -> Deadline? {
         deadlines.position(of: maintenance.endMilliseconds, by: \.maintenance.endMilliseconds).map { deadlines[$0] }
@@ -61,6 +85,7 @@ public struct MaintenanceDates: Equatable, Sendable {
         if jump > MajorityClock.toleranceMilliseconds { jumpedAt = time }
         if time.millisecondsSince(jumpedAt ?? time) > UncertainGaps.settlingMilliseconds { jumpedAt = nil }
         updateExpiredPlans(of: view.targetSet.schedule, at: round.wallTime)
+        updateAnnouncements(of: view.targetSet.schedule, at: round.wallTime)
         if hasStopped { addDeadlines(in: view) }
         deadlines.removeAll { !$0.applies(in: view, at: time) }
         notePassed(in: view, at: round.wallTime)
@@ -78,6 +103,15 @@ public struct MaintenanceDates: Equatable, Sendable {
             expiredPlans.append(MaintenancePlan(subject: plan.subject, start: plan.start, end: plan.end, reason: plan.reason))
         }
         expiredPlans = expiredPlans.suffix(MaintenanceSchedule.maximumPlans)
+    }
+
+    private mutating func updateAnnouncements(of schedule: MaintenanceSchedule, at wall: WallTime) {
+        let updated: [Announcement] = NameKey.distinct(schedule.upcoming.map(\.key)).map { key in
+            // A date that is still to come is from clocks that were wrong.
+            let known: WallTime = announcement(of: key) ?? wall
+            return Announcement(plan: key, wall: Self.isAhead(known, of: wall) ? wall : known)
+        }
+        announcements = updated
     }
 
     private mutating func addDeadlines(in view: ClusterHealthView) {
@@ -146,6 +180,19 @@ public struct MaintenanceDates: Equatable, Sendable {
     /// Whether `date` is clearly still to come. The margin keeps a new leader whose clock is a little behind from undoing an end.
     private static func isAhead(_ date: WallTime, of wall: WallTime) -> Bool {
         date.milliseconds.packable - wall.milliseconds.packable > MajorityClock.toleranceMilliseconds
+    }
+}
+
+extension MaintenancePlan {
+    /// The plan's `MaintenanceDates.Announcement.plan`.
+    fileprivate var key: UInt64 {
+        let covered: String =
+            switch subject {
+            case .member(let id): "member \(id.rawValue)"
+            case .target(let name): "target \(name)"
+            case .labels(let labels): "labels " + labels.map { "\($0.name)=\($0.value)" }.joined(separator: " ")
+            }
+        return NameKey.of("\(start.milliseconds) \(end.milliseconds) \(covered)")
     }
 }
 
