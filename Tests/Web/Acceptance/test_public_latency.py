@@ -79,12 +79,14 @@ def test_the_chart(cleanup, tmp_path, start_cluster):
     browser.open(url, (390, 844))
     browser.wait(text(".latency"), re.compile(r"^No response times in.*\nResponse time in the last 24 hours: median [\d.]+ m?s, 95th"))
     assert browser.value(each(".hours", "children.length")) == [24] and "Example" not in browser.value(text("main"))
+    assert "highest value: " in browser.value(text(".latency .axis"))
 
     # A day that no test can wait for. The page gets no further copy.
     day = {"p50": 0.05, "p95": "timeout", "example": True, "hourly_p50": [0.05] * 10 + [None] * 2 + [0.1] * 10 + [0.1, "timeout"],
            "hourly_p95": [0.08] * 10 + [None] * 2 + [0.2] * 10 + ["timeout"] * 2}
     browser.value(f"take = () => {{}}; latest.valid_seconds = 1e6; Object.assign(latest.targets[1].latency, {json.dumps(day)}); draw()")
     assert browser.value(text("figcaption")) == "Example data. Response time in the last 24 hours: median 50 ms, 95th percentile timed out."
+    assert "highest value besides timeouts: 200 ms" in browser.value(text(".latency .axis"))
     columns = browser.value("[...document.querySelectorAll('.hours span')].map(hour => [...hour.children].map(one => one.style.height))")
     assert [columns[at] for at in [0, 10, 12, 22, 23]] == [["30%", "18.75%"], [], ["75%", "37.5%"], ["100%", "37.5%"], ["100%", "100%"]]
     assert browser.value(each(".hours span", "title"))[10].endswith("no response time") and "Stripes" in browser.value(text("footer"))

@@ -192,7 +192,8 @@ function latencyChart({ start, p50, p95, hourly_p50: medians, hourly_p95: tails,
     ...median ? [column(tails[at], "p95"), column(median, "p50")] : []));
   const count = hit => tails.filter(hit).length;
   const ariaLabel = `Hours with timeouts: ${count(tail => tail === "timeout")}. Hours without a response time: ${count(tail => !tail)}.`;
-  const axis = ["24\u00a0h ago", slowest > 0 && `highest value: ${responseTime(slowest)}`, "now"];
+  const highest = [p95, ...tails].includes("timeout") ? "highest value besides timeouts" : "highest value";
+  const axis = ["24\u00a0h ago", slowest > 0 && `${highest}: ${responseTime(slowest)}`, "now"];
   return el("figure", { className: "latency" },
     el("figcaption", {}, example && el("b", {}, "Example data. "), `Response time in the last 24 hours: ${percentilesText(p50, p95)}.`),
     el("div", { className: "hours", role: "img", ariaLabel }, ...hours),
