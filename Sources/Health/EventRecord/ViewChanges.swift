@@ -191,7 +191,10 @@ struct ViewChanges {
             old.targetSet.maintenance(of: $0, at: then)?.reason != new.targetSet.maintenance(of: $0, at: now)?.reason
         }
         let byReason: [String: [TargetID]] = Dictionary(grouping: begun) { new.targetSet.maintenance(of: $0, at: now)?.reason ?? "" }
-        for (reason, ids) in byReason.sorted(by: { $0.key < $1.key }) { add(.maintenance, names(of: ids), "in maintenance: \"\(reason)\"") }
+        for (reason, ids) in byReason.sorted(by: { $0.key < $1.key }) {
+            // A plan or a window may be older than the target whose key it quotes, and the event outlives that target.
+            add(.maintenance, names(of: ids), "in maintenance: \"\(new.targetSet.masking(prose: reason))\"")
+        }
     }
 
     private func names(of ids: [TargetID]) -> [String] { ids.compactMap { newReading.status(of: $0)?.name } }

@@ -75,6 +75,17 @@ struct ViewStoryTests {
         #expect(lines().filter { $0.hasPrefix("20 ") } == ["20 \(masked) renamed by a list, to mask a secret"])
     }
 
+    @Test(arguments: [("http://a/", "xxxxx"), ("http://wiki/", "0bb3d95b3bc440fa88ea12eaa4456161")])
+    mutating func `a reason loses a target's key, and keeps another link`(link: String, shown: String) {
+        let key = "9aa3d95b3bc440fa88ea12eaa4456161"
+        list("rpc", "http://a/\(key)", at: 10)
+        let maintenance = Membership.Maintenance(endMilliseconds: 99_000, reason: link + (shown == "xxxxx" ? key : shown))
+        var change = TargetSetChange()
+        change.maintained = [TargetSetChange.Maintained(target: id, maintenance: maintenance)]
+        round(at: 20) { $0.targetSet = TargetSetRound(change: change) }
+        #expect(lines().last == "20 rpc in maintenance: \"\(link)\(shown)\"")
+    }
+
     @Test mutating func `a failure in maintenance is told once, and has no length`() {
         var change = TargetSetChange()
         change.maintained = [
