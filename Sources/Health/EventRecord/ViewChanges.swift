@@ -130,7 +130,7 @@ struct ViewChanges {
             let former: String = before[heir.old].name
             let isRenamed: Bool = left.removeValue(forKey: former) != nil
             // The timeline masks the former name too, so both names would read alike.
-            let isOnlyMasked: Bool = isRenamed && MaskedName(former)?.matches(target.name) == true
+            let isOnlyMasked: Bool = isRenamed && MaskedName.isForm(target.name, of: former)
             if isRenamed, !isOnlyMasked {
                 events.append(RecordedEvent(.list, of: [former], summary("renamed", target), detail: ", to \(target.name)", at: time))
             }

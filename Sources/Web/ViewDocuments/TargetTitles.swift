@@ -77,7 +77,7 @@ package struct TargetTitles: Sendable {
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
         // An address without its module still tells apart the targets that differ only in a secret, if their names do.
-        let starts: [String] = MaskedName(text).map { [$0.text() + "#", text + "#"] } ?? []
+        let starts: [String] = MaskedName.candidates(for: text).flatMap { [$0.text() + "#", text + "#"] }
         let probed: [Int] = starts.isEmpty ? [] : targets.indices.filter { starts.contains(where: targets[$0].name.hasPrefix) }
         guard probed.isEmpty else { return probed }
         // Mask secrets before comparing addresses. Otherwise a client could guess the token in an address, and a match would confirm the
@@ -134,7 +134,8 @@ package struct TargetTitles: Sendable {
 
     /// The target of this name, or the one that the name gives when it is masked.
     private func position(named name: String) -> Int? {
-        targets.firstIndex { $0.name == name } ?? MaskedName(name).flatMap { mask in targets.firstIndex { mask.matches($0.name) } }
+        if let exact = targets.firstIndex(where: { $0.name == name }) { return exact }
+        return MaskedName.candidates(for: name).compactMap { mask in targets.firstIndex { mask.matches($0.name) } }.first
     }
 
     /// Measures how much two texts differ: the length of the longer one without their common prefix and suffix.

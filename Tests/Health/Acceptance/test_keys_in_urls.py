@@ -150,6 +150,17 @@ def test_words_about_a_target_hide_its_key_after_it_is_removed(cleanup, tmp_path
     assert leaks(cluster) == {}
 
 
+def test_a_team_that_looks_like_a_key_is_found_by_its_url(cleanup, tmp_path, start_cluster):
+    url, team = TokenSite(cleanup, key(1)).url(key(1), "/v3/{}"), "PlatformEngineering2024"
+    write(tmp_path / "targets.json", (url, {"team": "lab"}), (url, {"team": team}), (url, {"team": team, "severity": "info"}))
+    cluster = start_cluster("--watch.file=targets.json", "--watch.interval=300ms", names="a")
+    first = eventually(lambda: name_of(cluster, url))
+    for suffix in f"#{team}", f"#{team}#info":
+        assert name_of(cluster, url + suffix) == name_of(cluster, first + suffix) == first + suffix
+    cluster.succeed("maintenance", "on", f"{url}#{team}", "--for=1h", "--reason=work")
+    cluster.wait_for({first: "up", f"{first}#{team}": "maintenance", f"{first}#{team}#info": "up"})
+
+
 def test_a_new_key_keeps_the_history_and_the_maintenance(cleanup, tmp_path, start_cluster):
     site, file = TokenSite(cleanup, key(3), key(4)), tmp_path / "targets.json"
     listed, imported = ([site.url(key(number), form) for number in pair] for form, pair in [("/a/{}", (1, 3)), ("/b/{}", (2, 4))])

@@ -166,5 +166,7 @@ import Testing
         let teams = ["PlatformEngineering2024", "PlatformEngineering2025"]
         let list = try loaded(teams.map { "- {targets: ['\(url)'], labels: {team: \($0)}}\n" }.joined()).list
         #expect(list.targets.count == 2 && list.targets[1].name.hasSuffix("#" + teams[1]) && list.namesPublishingASecret.isEmpty)
+        let selected = [url, "\(url)#\(teams[1])", "\(url)#\(teams[0])"].map { list.targets.map(MaintenancePlan.Subject.target($0).covers) }
+        #expect(selected == [[true, false], [false, true], [false, false]])
     }
 }

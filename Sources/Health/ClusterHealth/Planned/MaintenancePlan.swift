@@ -38,7 +38,7 @@ public struct MaintenancePlan: Equatable, Sendable {
         /// Whether both subjects are equal. A label's name as the user wrote it counts as equal to its name in the metrics, and a
         /// target's name with a secret as equal to its masked form in `other`.
         func isSame(as other: Subject) -> Bool {
-            if case (.target(let own), .target(let name)) = (self, other), MaskedName(own)?.matches(name) == true { return true }
+            if case (.target(let own), .target(let name)) = (self, other), MaskedName.isForm(name, of: own) { return true }
             guard case (.labels(let own), .labels(let others)) = (self, other) else { return self == other }
             return TargetSelector(own).isSame(as: TargetSelector(others))
         }

@@ -14,6 +14,8 @@ public struct MaskedName: Sendable {
 
     /// The sizes of the checksum in bits. A longer one is used only if two targets would otherwise have the same name.
     public static let widths: [Int] = Array(stride(from: 16, through: 64, by: 4))
+    /// A name's module, hostname, two words of `Target.variant`, team and severity.
+    private static let maximumSuffixes: Int = 6
 
     /// Returns nil if the address has no secret.
     ///
@@ -44,6 +46,17 @@ public struct MaskedName: Sendable {
         self.init(address: String(name[..<end]), suffix: String(name[end...]) + harmless, rule: rule)
     }
 
+    /// The masked names that a target may have, if a user calls it `written`. There are several if a word after a `#` looks like a key,
+    /// because only the target knows whether that word is its module or its team, which stay unmasked.
+    public static func candidates(for written: String) -> [MaskedName] {
+        guard let usual = MaskedName(written) else { return [] }
+        let marks: [String.Index] = written.utf8.indices.filter { written.utf8[$0] == UInt8(ascii: "#") }
+        let others: [MaskedName] = marks.suffix(maximumSuffixes).compactMap {
+            MaskedName(String(written[..<$0]), followedBy: String(written[$0...]))
+        }
+        return [usual] + others.filter { $0.text() != usual.text() }
+    }
+
     public func text(bits: Int = 16) -> String { masked + end(bits: bits) }
 
     /// Whether `published` is this text as some rule masks it, with a checksum of any size.
@@ -57,8 +70,8 @@ public struct MaskedName: Sendable {
     }
 
     /// Whether `published` is `written`, or a masked form of it. This is cheap for a `published` without a mask.
-    static func isForm(_ published: String, of written: String) -> Bool {
-        published == written || (hasMask(published) && MaskedName(written)?.matches(published) == true)
+    public static func isForm(_ published: String, of written: String) -> Bool {
+        published == written || (hasMask(published) && candidates(for: written).contains { $0.matches(published) })
     }
 
     /// What a name or a label has in common with its masked forms, and with the same text after its secret is replaced. Nil if it has
