@@ -37,13 +37,24 @@ struct TargetDetailText {
         let since = target.since.map { "\($0) (\(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000)))" }
         let note: String = detail.certificateNote.map { "; " + $0 } ?? ""
         let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)\(note)" }
-        let facts: [(String, String?)] = [
+        let probing: [(String, String?)] = [
             ("Name", target.title.map { _ in target.name }), ("Since", since), ("Address", target.address), ("Module", detail.module),
             ("Labels", target.labels.text), ("Probers", target.labels.labels.first { $0.name == "quorum_probers" }?.value),
-            ("Checks", detail.checks?.joined(separator: "; ")), ("Certificate", certificate), ("Traffic", detail.traffic?.summary),
-            ("Hold", detail.hold), ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
         ]
+        let others: [(String, String?)] = [
+            ("Certificate", certificate), ("Traffic", detail.traffic?.summary), ("Hold", detail.hold),
+            ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
+        ]
+        let facts: [(String, String?)] = probing + checks + others
         return TextColumns.lines(facts.map { [$0, $1?.printable ?? ""] }.filter { !$0[1].isEmpty })
+    }
+
+    /// A row for each line of each check. A check's further lines are indented.
+    private var checks: [(String, String?)] {
+        let lines: [String] = (detail.checks ?? []).flatMap { (check: String) -> [String] in
+            check.split(whereSeparator: \.isNewline).enumerated().map { ($0.offset == 0 ? "" : "  ") + String($0.element) }
+        }
+        return lines.enumerated().map { ($0.offset == 0 ? "Checks" : "", $0.element) }
     }
 
     private var probers: [String] {

@@ -101,6 +101,7 @@ public struct ListExport: Sendable {
         for scalar in text.unicodeScalars {
             switch scalar.value {
             case 0x22, 0x5C: result += "\\" + String(scalar)
+            case 0x0A: result += "\\n"
             case ..<0x20, 0x7F...0xA0, 0x2028...0x202E, 0x2066...0x2069, 0xFEFF, 0xFFFE, 0xFFFF:
                 result += "\\u" + ("000" + String(scalar.value, radix: 16)).suffix(4)
             default: result.unicodeScalars.append(scalar)

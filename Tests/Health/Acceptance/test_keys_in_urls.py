@@ -15,6 +15,7 @@
 #   does. A parameter's value may also be standard base64.
 
 import json
+import re
 import subprocess
 import urllib.parse
 
@@ -99,7 +100,8 @@ def test_no_outlet_shows_a_key_from_any_place(cleanup, tmp_path, start_cluster):
         shown[" ".join(words)] = result.stdout + result.stderr
     shown["log"] = cluster.log()
     assert {outlet: text[max(0, text.index("Hush") - 150):][:200] for outlet, text in shown.items() if "Hush" in text} == {}
-    assert key(10) in cluster.succeed("watch", "show", "body") and "Hush-body" in cluster.succeed("watch", "show", "sent")
+    assert key(10) in cluster.succeed("watch", "show", "body")
+    assert re.search(r"\n +quorum_request_body: user=me\n +word=Hush-body\n", cluster.succeed("watch", "show", "sent"))
 
 
 def leaks(cluster):
