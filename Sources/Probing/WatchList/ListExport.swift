@@ -25,7 +25,7 @@ public struct ListExport: Sendable {
         var positions: [[UInt8]: Int] = Dictionary(minimumCapacity: targets.count)
         for target in TargetList(targets).targets {
             let spelling: TargetSpelling =
-                former.entriesWithFragment[target.name].flatMap { TargetSpelling(of: target, writtenAs: $0, modules: modules) }
+                former.entryWithFragment(named: target.name).flatMap { TargetSpelling(of: target, writtenAs: $0, modules: modules) }
                 ?? TargetSpelling(of: target, modules: modules)
             if !spelling.isExact { inexact.append(target.name) }
             let labels: [Target.Label] = spelling.labels.map {

@@ -7,8 +7,9 @@ import DocumentFiles
 public struct ReplacedFile: Sendable {
     /// The labels' values that have a secret, by each of their masked forms.
     private var secrets: [String: [Written]] = [:]
-    /// The entries under `targets` that have a fragment and a secret, by each of their masked forms. No address stores a fragment.
-    private(set) var entriesWithFragment: [String: String] = [:]
+    /// The entries under `targets` that have a fragment and a secret, by each of their masked forms, and by their label `member`. No
+    /// address stores a fragment.
+    private var entriesWithFragment: [String: String] = [:]
     /// Whether the file has a secret, but is no valid YAML or JSON.
     private var hasUnreadSecret: Bool = false
 
@@ -31,17 +32,27 @@ public struct ReplacedFile: Sendable {
         for group in root.elements {
             guard case .map(let keys) = group.content else { continue }
             let entries: Set<String> = Set(keys.filter { $0.key.lowercased() == "targets" }.flatMap(\.value.elements).compactMap(\.text))
+            var labels: [DocumentEntry] = []
+            if case .map(let written) = keys.last(where: { $0.key.lowercased() == "labels" })?.value.content { labels = written }
+            let members: [String] = labels.filter { $0.key == "member" }.compactMap(\.value.text)
             for entry in entries.sorted() where entry.contains("#") {
                 guard let masked = MaskedName(entry) else { continue }
-                for form in MaskedName.widths.map(masked.text) { entriesWithFragment[form] = entry }
+                for form in MaskedName.widths.map(masked.text) + members { entriesWithFragment[form] = entry }
             }
-            guard case .map(let labels) = keys.last(where: { $0.key.lowercased() == "labels" })?.value.content else { continue }
             for label in labels where Target.Check(rawValue: label.key) == nil && !label.key.hasPrefix("__") {
                 guard let value = label.value.text, let masked = MaskedName(value) else { continue }
                 let written: Written = Written(value: value, isMember: label.key == "member", entries: entries)
                 for form in Set(MaskedName.widths.map(masked.text)) { secrets[form, default: []].append(written) }
             }
         }
+    }
+
+    /// The file's entry for the target with this name, which may end with suffixes such as `#icmp`. Nil unless that entry has a fragment
+    /// and a secret.
+    func entryWithFragment(named name: String) -> String? {
+        guard !entriesWithFragment.isEmpty else { return nil }
+        let ends: [String.Index] = name.indices.filter { name[$0] == "#" } + [name.endIndex]
+        return ends.compactMap { entriesWithFragment[String(name[..<$0])] }.last
     }
 
     /// The value that the file has for a stored label, or nil if the file has none with that mask.

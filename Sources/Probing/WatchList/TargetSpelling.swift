@@ -14,7 +14,8 @@ struct TargetSpelling {
 
     private typealias Address = (text: String, labels: [Target.Label])
 
-    init(of stored: Target, modules: ListModules) {
+    /// - Parameter entry: the text to try first.
+    init(of stored: Target, modules: ListModules, preferring entry: String? = nil) {
         var target: Target = stored
         // A name that is only the masked address needs no label `member`, because the reader masks the address again.
         let mayBeGenerated: Bool = MaskedName.hasMask(stored.name) && !stored.labels.contains(Target.unmaskedName)
@@ -30,7 +31,9 @@ struct TargetSpelling {
         }
         let wanted: Target = target.withoutUnmaskedName
         func fits(_ spelling: TargetSpelling) -> Bool { spelling.read(context)?.withoutUnmaskedName == wanted }
-        if let exact = spellings(Self.likeliestAddress(of: target)).first(where: fits) {
+        var likely: [Address] = [Self.likeliestAddress(of: target)]
+        if let entry { likely.insert((entry, entry == target.name ? [] : [Target.Label(name: "member", value: target.name)]), at: 0) }
+        if let exact = likely.flatMap(spellings).first(where: fits) {
             self = exact
             return
         }
@@ -43,12 +46,12 @@ struct TargetSpelling {
         }
     }
 
-    /// The spelling with the entry from which the target's name was masked. Nil if it would need the label `member`, which is published.
+    /// The spelling with the entry that the user has written. Nil if the label `member`, which is published, would get the entry's secret.
     init?(of stored: Target, writtenAs entry: String, modules: ListModules) {
         var target: Target = stored
-        target.name = entry
-        self.init(of: target, modules: modules)
-        guard isExact, text == entry, !labels.contains(where: { $0.name == "member" }) else { return nil }
+        if MaskedName.isForm(stored.name, of: entry) { target.name = entry }
+        self.init(of: target, modules: modules, preferring: entry)
+        guard isExact, text == entry, !labels.contains(where: { $0.name == "member" && $0.value != stored.name }) else { return nil }
     }
 
     private init(text: String, labels: [Target.Label]) {

@@ -161,6 +161,17 @@ import Testing
         #expect(exported.targets.count == 3 && !exported.targets.contains { $0.name.contains(key) })
     }
 
+    @Test(arguments: ["module: icmp", "team: shop", "member: app"])
+    func anExportKeepsTheFragmentOfATargetWithAnotherName(label: String) throws {
+        let url = "http://h.example/#/share/\(key)"
+        var file = "- {targets: ['\(url)'], labels: {team: lab}}\n- {targets: ['\(url)'], labels: {\(label)}}"
+        let list = try loaded(file).list
+        for _ in 1...2 {
+            file = ListExport(list.targets, modules: .builtIn, replacing: ReplacedFile(Array(file.utf8), isJSON: false)).yaml
+            #expect(try loaded(file).list == list && file.ranges(of: "targets: [\"\(url)\"]").count == 2, "\(file)")
+        }
+    }
+
     @Test(arguments: ["http://h.example/", "http://h.example/?token=S"])
     func aTeamIsNoKey(url: String) throws {
         let teams = ["PlatformEngineering2024", "PlatformEngineering2025"]
