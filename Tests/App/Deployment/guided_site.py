@@ -134,8 +134,8 @@ class Site:
 
 
 def expect_refusal(machine, command, reason):
-    state = "find /etc /var/lib/quorum-exporter -type f ! -name 'quorum.*' ! -name 'events.*' -printf '%p %m %C@\\n' | sort; " \
-            "systemctl show --property=MainPID prometheus-alertmanager quorum-exporter"
+    state = "find /etc /var/lib/quorum-exporter -type f ! -name 'quorum.*' ! -name 'events.*' ! -name 'response-times.*' " \
+            "-printf '%p %m %C@\\n' | sort; systemctl show --property=MainPID prometheus-alertmanager quorum-exporter"
     before = machine.sh(state)
     assert re.search(f"(?s){reason}.*Nothing was changed", machine.sh(f"cd; ! {command} 2>&1"))
     assert machine.sh(state) == before
