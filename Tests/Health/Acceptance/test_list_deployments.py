@@ -76,6 +76,21 @@ def test_a_stopped_node_has_missed_a_revert(cluster):
     cluster.wait_for_list("ab")
 
 
+def test_a_late_node_does_not_undo_a_rollback(cluster):
+    cluster.kill("c")
+    cluster.write("abcd", "abc")
+    cluster.wait_for_list("abcd")
+    cluster.wait_until_equal("ab")
+    cluster.apply("bc")
+    cluster.start("c")
+    cluster.wait_for_finding("list_held", "add 1 target (td)", "c")
+    # The addition shows that the nodes have dealt with the late report.
+    cluster.write("abcde", "a")
+    cluster.wait_for_list("bce")
+    cluster.write("abcde", "bc")
+    cluster.wait_for_list("abcde")
+
+
 @pytest.mark.parametrize("other", ["", "b"], ids=["only-file", "second-file"])
 def test_a_template_removes_nothing(cleanup, tmp_path, binary, other):
     cluster = FiledCluster(cleanup, tmp_path, binary, first="a", names="a")

@@ -120,6 +120,39 @@ import Testing
         }
     }
 
+    @Test(arguments: ["abc", "bcd", "c"]) func `a late report brings back nothing that an operator has removed`(applied: String) throws {
+        var site = try Deployment()
+        try site.stop(2)
+        try site.write("abcd", to: 0, 1, 2)
+        try site.apply(applied)
+        for _ in 0..<2 {
+            try site.start(2)
+            #expect(site.active == applied)
+            try site.stop(2)
+        }
+        try site.start(2)
+        try site.write("abcde", to: 0, 1, 2)
+        #expect(site.active == "abcde" && site.held == ["", "", ""])
+    }
+
+    @Test func `the end of a slow deployment applies its edit, and keeps an operator's removal`() throws {
+        var site = try Deployment()
+        try site.apply("abcx")
+        try site.write("abd", to: 0, 1)
+        try site.apply("bcdx")
+        try site.write("abd", to: 2)
+        #expect(site.active == "bdx" && site.held == ["", "", ""])
+    }
+
+    @Test func `a late edit that no other member has read adds its targets`() throws {
+        var site = try Deployment()
+        try site.stop(2)
+        try site.write("abcd", to: 2)
+        try site.apply("ab")
+        try site.start(2)
+        #expect(site.active == "abd")
+    }
+
     @Test func `a deployment that restarts all nodes at once takes effect after a hotfix`() throws {
         var site = try Deployment()
         try site.apply("abcx")

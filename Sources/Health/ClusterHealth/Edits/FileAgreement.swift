@@ -9,11 +9,17 @@ struct FileAgreement: Codable, Equatable, Sendable {
     /// The members' files and the active list at the last call of `follow`. Nil before the first call.
     private var lastFiles: [File]?
     private var lastListVersion: UInt64?
+    /// The checksums of the files that running members had when this node saw the last `watch apply`, as long as one still has them.
+    private var overruled: [UInt64] = []
 
     private struct File: Codable, Equatable {
         let node: UInt64
         let checksum: UInt64
     }
+
+    /// Whether `watch apply` has replaced the list since the deployment of these files began. A member that reports them only afterwards
+    /// must not bring back what the command has removed.
+    func hasOverruled(_ list: ListDigest) -> Bool { overruled.contains(list.checksum) }
 
     mutating func follow(_ situation: FileSituation, isListByHand: Bool) {
         let files: [File] = situation.files.map { File(node: $0.id.rawValue, checksum: $0.value.checksum) }
@@ -25,6 +31,7 @@ struct FileAgreement: Codable, Equatable, Sendable {
         // `watch apply` has made the latest change, so it is later than the agreement, or this node cannot tell which came first.
         let isOverruled: Bool = isListByHand && situation.listVersion != lastListVersion
         isDue = (isDue || hasWriterEdited) && areEqual && situation.writers.count > 1 && !isOverruled && situation.allowsMerging
+        overruled = situation.writers.compactMap { situation.files[$0]?.checksum }.filter { isOverruled || overruled.contains($0) }
         lastFiles = files
         lastListVersion = situation.listVersion
     }

@@ -8,6 +8,8 @@ import RaftCore
 /// 3. When the members' files come to agree (`FileAgreement`), each member applies what it holds, and adds its files' missing targets.
 ///    A member whose last edit is late (`FileContent.isLate`) leaves that to the others, which know whether the edit was rolled back.
 ///
+/// `watch apply` wins over a deployment that began before it: neither a late edit nor the agreement on those files adds a missing target.
+///
 /// So a target leaves only if an edit has removed it. The first content of a node's files is no edit, and neither is a template that takes
 /// a file's place, nor another reading of unchanged files. Imported targets play no part.
 ///
@@ -89,9 +91,9 @@ public struct FileMemory: Codable, Equatable, Sendable {
         let replacesList: Bool = targetSet.list == nil || knowsActiveList && (base.list == active.digest || endsTrial(reading, of: active))
         var plan: Plan = Plan(list: reading.list, content: present)
         if !replacesList {
-            plan = merge(reading, present, base, into: active, of: targetSet, maximumTargets: situation.maximumTargets)
             // Running nodes read one deployment at about the same time, so another node's edit makes theirs no late one.
-            plan.content.isLate = base.list == present.list ? base.isLate : !knowsActiveList && (isListByHand || !hasSeenEdit)
+            let isLate: Bool = base.list == present.list ? base.isLate : !knowsActiveList && (isListByHand || !hasSeenEdit)
+            plan = merge(reading, present, base, isLate: isLate, into: active, of: targetSet, maximumTargets: situation.maximumTargets)
         }
 
         let edit: ListEdit = ListEdit(
@@ -166,17 +168,20 @@ public struct FileMemory: Codable, Equatable, Sendable {
 
     /// Applies the second and the third rule.
     private func merge(
-        _ reading: FileReading, _ present: FileContent, _ base: FileContent, into active: TargetList, of targetSet: TargetSet,
-        maximumTargets: Int
+        _ reading: FileReading, _ present: FileContent, _ base: FileContent, isLate: Bool, into active: TargetList,
+        of targetSet: TargetSet, maximumTargets: Int
     ) -> Plan {
         let pairs: [TargetPair] = TargetPair.differing(active: active.targets, written: reading.list.targets)
+        let isOverruled: Bool = agreement.hasOverruled(present.list)
         var content: FileContent = present
-        if agreement.isDue, !base.isLate, base.list == present.list, isReported(present.list) {
-            let due: [TargetPair] = pairs.filter { base.holds($0) || $0.active == nil && reading.examples.position(of: $0.name) == nil }
+        content.isLate = isLate
+        if agreement.isDue, !isLate, base.list == present.list, isReported(present.list) {
+            func isMissing(_ pair: TargetPair) -> Bool { pair.active == nil && reading.examples.position(of: pair.name) == nil }
+            let due: [TargetPair] = pairs.filter { base.holds($0) || !isOverruled && isMissing($0) }
             return Plan(list: active.applying(due), content: content)
         }
         let edited: [TargetPair] = pairs.filter { base.holds($0) || base.list != present.list && base.isEdited($0) }
-        let added: [TargetPair] = edited.filter { $0.active == nil && (!base.has($0.key) || base.awaits($0)) }
+        let added: [TargetPair] = isLate && isOverruled ? [] : edited.filter { $0.active == nil && (!base.has($0.key) || base.awaits($0)) }
         // These are the new names of removed targets. They wait for the removal, or the targets would page twice.
         let renamed: [String] = targetSet.newNames(among: edited.filter { $0.written == nil } + pairs.filter { $0.active == nil })
         var new: [TargetPair] = added.filter { renamed.position(of: $0.name) == nil }
