@@ -91,6 +91,20 @@ def test_a_late_node_does_not_undo_a_rollback(cluster):
     cluster.wait_for_list("abcde")
 
 
+def test_the_next_deployment_keeps_what_a_rollback_has_restored(cluster):
+    cluster.kill("c")
+    cluster.write("a", "abc")
+    cluster.wait_for_list("a")
+    cluster.wait_until_equal("ab")
+    cluster.apply("abc")
+    cluster.start("c")
+    cluster.wait_for_finding("list_held", "would remove 2 targets (tb and tc)", "c")
+    cluster.write("d", "abc")
+    cluster.wait_for_list("bcd")
+    cluster.wait_until_nothing_is_held()
+    assert cluster.active("c") == "bcd"
+
+
 @pytest.mark.parametrize("other", ["", "b"], ids=["only-file", "second-file"])
 def test_a_template_removes_nothing(cleanup, tmp_path, binary, other):
     cluster = FiledCluster(cleanup, tmp_path, binary, first="a", names="a")

@@ -118,6 +118,10 @@ import Testing
             try site.start(member)
             #expect(site.active == before && before.hasPrefix("abc") && site.held[member] == "-b -c")
         }
+        try site.write(FileReading(Deployment.list(last + "e")), to: all)
+        #expect(site.active == before + "e" && site.held.allSatisfy(\.isEmpty))
+        for text in ["abc", "a"] { try site.write(FileReading(Deployment.list(text)), to: all) }
+        #expect(site.active == "a")
     }
 
     @Test(arguments: ["abc", "bcd", "c"]) func `a late report brings back nothing that an operator has removed`(applied: String) throws {
@@ -151,6 +155,31 @@ import Testing
         try site.apply("ab")
         try site.start(2)
         #expect(site.active == "abd")
+    }
+
+    @Test func `a held removal does not outlast a rollback that its node has missed`() throws {
+        var site = try Deployment()
+        try site.apply("abcx")
+        try site.write("a", to: 2)
+        try site.stop(2)
+        try site.write("a", to: 0, 1)
+        try site.apply("abcx")
+        try site.start(2)
+        try site.write("ad", to: 0, 1, 2)
+        #expect(site.active == "abcdx" && site.held == ["", "", ""])
+    }
+
+    @Test(arguments: [true, false]) func `the next deployment applies a late removal that nobody has undone`(hasSeenIt: Bool) throws {
+        var site = try Deployment()
+        site.machines[2].file = FileReading(Deployment.list("abcd"))
+        try site.send(try #require(site.decide(2) as ListEdit?))
+        if hasSeenIt { try site.settle() }
+        try site.stop(2)
+        try site.apply("abcdx")
+        try site.write("abc", to: 2)
+        try site.start(2)
+        try site.write("abce", to: 0, 1, 2)
+        #expect(site.active == "abcex")
     }
 
     @Test func `a deployment that restarts all nodes at once takes effect after a hotfix`() throws {

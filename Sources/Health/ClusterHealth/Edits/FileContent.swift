@@ -43,6 +43,11 @@ struct FileContent: Codable, Equatable, Sendable {
     var isLate: Bool = false
     /// Whether the content is, or was edited from, a first content that has never been the active list.
     var isFirst: Bool = false
+    /// The raw `TargetSet.lastID` at the last decision, if that decision has sent nothing. Any later target is somebody else's.
+    var lastTarget: UInt32?
+    /// The sorted keys of the targets that somebody else has added again, as a rollback does, while this node was not looking. The node
+    /// cannot tell that from their digests. That decision may be the later one, so an agreement drops what is held about these targets.
+    var overtaken: [UInt64] = []
 
     init(_ list: TargetList, latest: TargetList? = nil, templates: [UInt64]) {
         self.list = list.digest
@@ -70,7 +75,17 @@ struct FileContent: Codable, Equatable, Sendable {
         waiting = other.waiting
         isLate = other.isLate
         isFirst = other.isFirst
+        overtaken = other.overtaken
     }
+
+    /// Adds the listed targets after `lastTarget` to `overtaken`.
+    mutating func noteAdditions(in targetSet: TargetSet) {
+        guard let lastTarget else { return }
+        let added: [Int] = targetSet.rows.indices.filter { targetSet.rows[$0].id.rawValue > lastTarget && !targetSet.rows[$0].isImported }
+        overtaken = NameKey.distinct(overtaken + added.map { NameKey.of(targetSet.targets[$0].name) })
+    }
+
+    func isOvertaken(_ pair: TargetPair) -> Bool { overtaken.position(of: pair.key) != nil }
 
     func holds(_ pair: TargetPair) -> Bool { held[pair.key] == TargetDigests.digest(pair.active) }
 

@@ -7,6 +7,7 @@ import RaftCore
 /// 2. Otherwise the targets that the edit adds are added at once. What it removes, changes or renames is held.
 /// 3. When the members' files come to agree (`FileAgreement`), each member applies what it holds, and adds its files' missing targets.
 ///    A member whose last edit is late (`FileContent.isLate`) leaves that to the others, which know whether the edit was rolled back.
+///    A later agreement spares the targets that were restored meanwhile (`FileContent.overtaken`).
 ///
 /// `watch apply` wins over a deployment that began before it: neither a late edit nor the agreement on those files adds a missing target.
 ///
@@ -69,6 +70,7 @@ public struct FileMemory: Codable, Equatable, Sendable {
         about reading: FileReading, _ situation: FileSituation, _ targetSet: TargetSet, followsTemplate: Bool = false
     ) -> Decision {
         follow(report: situation.files[situation.node])
+        former?.noteAdditions(in: targetSet)
         let isListByHand: Bool = targetSet.list?.isByHand == true
         agreement.follow(situation, isListByHand: isListByHand)
         // A node can be stopped before it sees its own edit take effect, and that is no change by somebody else.
@@ -104,6 +106,7 @@ public struct FileMemory: Codable, Equatable, Sendable {
         guard changesList || needsReport else {
             agreement.isDue = false
             former = plan.content
+            former?.lastTarget = targetSet.lastID.rawValue
             return Decision(edit: nil, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
         }
         guard plan.list.isWithinLimits, situation.allowsMerging || edit.isWholeList(in: targetSet) else {
@@ -177,10 +180,12 @@ public struct FileMemory: Codable, Equatable, Sendable {
         content.isLate = isLate
         if agreement.isDue, !isLate, base.list == present.list, isReported(present.list) {
             func isMissing(_ pair: TargetPair) -> Bool { pair.active == nil && reading.examples.position(of: pair.name) == nil }
-            let due: [TargetPair] = pairs.filter { base.holds($0) || !isOverruled && isMissing($0) }
+            let due: [TargetPair] = pairs.filter { base.holds($0) && !base.isOvertaken($0) || !isOverruled && isMissing($0) }
             return Plan(list: active.applying(due), content: content)
         }
-        let edited: [TargetPair] = pairs.filter { base.holds($0) || base.list != present.list && base.isEdited($0) }
+        func isNewlyEdited(_ pair: TargetPair) -> Bool { base.list != present.list && base.isEdited(pair) }
+        let edited: [TargetPair] = pairs.filter { base.holds($0) || isNewlyEdited($0) }
+        content.overtaken = edited.filter { base.isOvertaken($0) && (isLate || !isNewlyEdited($0)) }.map(\.key).sorted()
         let added: [TargetPair] = isLate && isOverruled ? [] : edited.filter { $0.active == nil && (!base.has($0.key) || base.awaits($0)) }
         // These are the new names of removed targets. They wait for the removal, or the targets would page twice.
         let renamed: [String] = targetSet.newNames(among: edited.filter { $0.written == nil } + pairs.filter { $0.active == nil })
