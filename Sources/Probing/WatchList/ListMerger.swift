@@ -21,7 +21,12 @@ struct ListMerger {
     private let isOnlyCheck: Bool
     private var templates: [String] = []
     private var examples: [String] = []
+    private var filledTemplates: [FileReading.FilledTemplate] = []
+    private var plainFiles: [UInt64] = []
     private var entriesLeft = GroupReader.maximumEntries
+
+    /// How far into a file the template's header is looked for, because a search of a long list would be slow.
+    private static let headerBytes: Int = 4 << 10
 
     /// - Parameter isOnlyCheck: as in `WatchFiles.read`.
     init(isOnlyCheck: Bool) { self.isOnlyCheck = isOnlyCheck }
@@ -51,7 +56,8 @@ struct ListMerger {
         guard entriesLeft >= 0 else { return }
         var notes = FileNotes(path: path)
         do throws(ListProblem) {
-            let root: DocumentNode = try self.root(snapshot.text(of: path), path, &notes)
+            let bytes: [UInt8] = try snapshot.text(of: path)
+            let root: DocumentNode = try self.root(bytes, path, &notes)
             if !isOnlyCheck { content.add(file: root, defaultModule: context.defaultModule) }
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
@@ -60,10 +66,7 @@ struct ListMerger {
                 positions.reserveCapacity(reader.targets.count)
             }
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
-            if !reader.targets.isEmpty, reader.targets.allSatisfy(\.isExample) {
-                templates.append(path)
-                examples += reader.targets.map(\.target.name)
-            }
+            classify(path, bytes, reader.targets)
             modulePlaces.merge(reader.targets.lazy.map { ($0.module, $0.place) }) { first, _ in first }
             errors.add(reader.notes.errors)
             for listed in reader.targets where listed.target.hasChecks && reader.notes.errors.isEmpty {
@@ -94,6 +97,21 @@ struct ListMerger {
         guard bytes.contains(WatchFiles.templateStart.utf8) else { throw empty }
         templates.append(path)
         return root
+    }
+
+    /// Records how much a file has of a template.
+    private mutating func classify(_ path: String, _ bytes: [UInt8], _ targets: [ListedTarget]) {
+        guard targets.contains(where: \.isExample) || bytes.prefix(Self.headerBytes).contains(WatchFiles.templateStart.utf8) else {
+            return plainFiles.append(NameKey.of(path))
+        }
+        guard !targets.isEmpty else { return }
+        if targets.allSatisfy(\.isExample) {
+            templates.append(path)
+            examples += targets.map(\.target.name)
+        } else {
+            let names: [String] = targets.map { $0.target.maskedName?.text() ?? $0.target.name }
+            filledTemplates.append(FileReading.FilledTemplate(path: path, names: names))
+        }
     }
 
     private mutating func add(_ listed: ListedTarget, mayQualify: Bool) {
@@ -168,6 +186,7 @@ struct ListMerger {
         return LoadedTargets(
             list: list, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
             locations: locations, formerLists: formerLists, templates: templates, examples: examples.sorted(),
-            modulePlaces: modulePlaces, content: content.value, files: files)
+            filledTemplates: filledTemplates, plainFiles: plainFiles.sorted(), modulePlaces: modulePlaces, content: content.value,
+            files: files)
     }
 }

@@ -21,6 +21,9 @@ public struct LoadedTargets: Equatable, Sendable {
     let templates: [String]
     /// The names of the example lists' targets, sorted.
     let examples: [String]
+    /// See `FileReading` for these two.
+    let filledTemplates: [FileReading.FilledTemplate]
+    let plainFiles: [UInt64]
     /// The names of the targets' modules, as the files write them, each with the position of its first target.
     public let modulePlaces: [String: Remark.Place]
     /// The digest of the files' content (`ContentDigest.value`).
@@ -37,9 +40,12 @@ public struct LoadedTargets: Equatable, Sendable {
 
     /// What `FileMemory` needs to know about the files, whose list is `list`.
     public func reading(of list: TargetList, formerReadings: [ListDigest]) -> FileReading {
-        FileReading(
+        var reading: FileReading = FileReading(
             list, latest: list.digest == self.list.digest ? nil : self.list, formerReadings: formerReadings,
             templates: templates.map(NameKey.of), examples: examples)
+        reading.filledTemplates = filledTemplates
+        reading.plainFiles = plainFiles
+        return reading
     }
 
     /// Whether the files are only a template, which would replace real targets. It must not, even without `--watch.protect`.

@@ -116,6 +116,15 @@ def test_a_template_removes_nothing(cleanup, tmp_path, binary, other):
     cluster.wait_for_list("a" + other + "n")
 
 
+@pytest.mark.parametrize(("lines", "active"), [("n", "abn"), ("an", "an")], ids=["template", "edit"])
+def test_a_template_gets_its_line_before_the_node_has_read_it(cleanup, tmp_path, binary, lines, active):
+    cluster = FiledCluster(cleanup, tmp_path, binary, first="ab", names="a")
+    cluster.kill("a")
+    cluster.replace("a.yml", TEMPLATE + groups(lines))
+    cluster.start("a")
+    cluster.wait_for_list(active)
+
+
 def test_the_example_for_kubernetes_is_a_first_list_and_replaces_no_other(tmp_path, start_cluster, network):
     """In a network namespace, so that the example's name is not looked up anywhere."""
     def wait_for_names(*names):
@@ -138,3 +147,9 @@ def test_the_example_for_kubernetes_is_a_first_list_and_replaces_no_other(tmp_pa
     file.write_text(example)
     eventually(is_held, seconds=60, pause=0.2)
     assert sorted(cluster.targets()) == own
+
+    cluster.succeed("watch", "export", "--output=targets.yml", "--timeout=60")
+    file.write_text(file.read_text() + "- targets: ['127.0.0.1:3']\n")
+    wait_for_names(*own, "127.0.0.1:3")
+    file.write_text(example + "- targets: ['127.0.0.1:4']\n")
+    wait_for_names(*own, "127.0.0.1:3", "127.0.0.1:4", "kubernetes.default.svc:443")

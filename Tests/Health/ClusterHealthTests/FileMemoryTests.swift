@@ -315,6 +315,20 @@ import Testing
         #expect(site.active == "a" + otherFile + "n")
     }
 
+    @Test(arguments: [(false, "n", "abcn"), (false, "an", "acn"), (true, "n", "cn")])
+    func `a template with a new line removes nothing, unless it is the same file`(hadHeader: Bool, lines: String, active: String) throws {
+        func reading(_ text: String, hasHeader: Bool) -> FileReading {
+            var reading = FileReading(Deployment.list(text + "c"))
+            reading.filledTemplates = hasHeader ? [.init(path: "own", names: text.map { String($0) })] : []
+            reading.plainFiles = hasHeader ? [] : [NameKey.of("own")]
+            return reading
+        }
+        var site = try Deployment()
+        try site.write(reading("ab", hasHeader: hadHeader), to: [0, 1, 2])
+        try site.write(reading(lines, hasHeader: true), to: [0, 1, 2])
+        #expect(site.active == active)
+    }
+
     @Test func `a template that stays beside another file is no obstacle`() throws {
         var site = try Deployment(withFiles: 1)
         for text in ["abc", "aBd", ""] {

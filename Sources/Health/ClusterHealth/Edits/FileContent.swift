@@ -11,6 +11,21 @@ public struct FileReading: Equatable, Sendable {
     public var templates: [UInt64]
     /// The names of the templates' example targets, sorted.
     public var examples: [String]
+    /// The files that have a template's header or example, and targets of the user's.
+    public var filledTemplates: [FilledTemplate] = []
+    /// The `NameKey` of the path of each file that has nothing of a template, sorted.
+    public var plainFiles: [UInt64] = []
+
+    public struct FilledTemplate: Equatable, Sendable {
+        /// The `NameKey` of the file's path.
+        let file: UInt64
+        let names: [String]
+
+        public init(path: String, names: [String]) {
+            file = NameKey.of(path)
+            self.names = names
+        }
+    }
 
     public init(
         _ list: TargetList, latest: TargetList? = nil, formerReadings: [ListDigest] = [], templates: [UInt64] = [], examples: [String] = []
@@ -34,6 +49,8 @@ struct FileContent: Codable, Equatable, Sendable {
     /// The same for `FileReading.latest`.
     private let latestTargets: TargetDigests?
     var templates: [UInt64]
+    /// As in `FileReading`. Empty if they are unknown.
+    private let plainFiles: [UInt64]
     /// The names whose edit has not taken effect, each with the digest of the active target that the edit would replace. If that target
     /// changes, somebody has made a later decision about it, and the edit is void.
     var held: TargetDigests = TargetDigests([])
@@ -49,11 +66,21 @@ struct FileContent: Codable, Equatable, Sendable {
     /// cannot tell that from their digests. That decision may be the later one, so an agreement drops what is held about these targets.
     var overtaken: [UInt64] = []
 
-    init(_ list: TargetList, latest: TargetList? = nil, templates: [UInt64]) {
+    init(_ list: TargetList, latest: TargetList? = nil, templates: [UInt64], plainFiles: [UInt64] = []) {
         self.list = list.digest
         targets = TargetDigests(of: list)
         latestTargets = latest.map(TargetDigests.init(of:))
         self.templates = templates
+        self.plainFiles = plainFiles
+    }
+
+    /// Whether a template has taken the place of one of this content's files. It may have got its first lines before the node has read it.
+    /// Then the file has gained a template's header or example, and has none of this content's targets.
+    func hasLostFile(in reading: FileReading) -> Bool {
+        guard reading.templates.allSatisfy(templates.contains) else { return true }
+        return reading.filledTemplates.contains { filled in
+            plainFiles.position(of: filled.file) != nil && !filled.names.contains { has(NameKey.of($0)) }
+        }
     }
 
     /// Whether the content has a target with this `NameKey`, under either version's names.

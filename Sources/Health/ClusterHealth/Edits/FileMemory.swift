@@ -83,7 +83,8 @@ public struct FileMemory: Codable, Equatable, Sendable {
         lastReading = reading.list.digest
 
         let active: TargetList = TargetList(targetSet.listedTargets)
-        let present: FileContent = FileContent(reading.list, latest: reading.latest, templates: reading.templates)
+        let present: FileContent = FileContent(
+            reading.list, latest: reading.latest, templates: reading.templates, plainFiles: reading.plainFiles)
         let guessed: FileContent = former ?? guessFormer(of: present, reading, active: followsTemplate ? nil : active)
         let base: FileContent = base(of: present, reading, after: guessed, active: active)
         former = base
@@ -153,7 +154,7 @@ public struct FileMemory: Codable, Equatable, Sendable {
         var base: FileContent = present
         if present.list == former.list {
             base.continueEdits(of: former)
-        } else if !present.templates.allSatisfy(former.templates.contains) {
+        } else if former.hasLostFile(in: reading) {
             // Whatever else has changed together with the template can only add targets.
             let old: [Target] = reading.list.targets.filter {
                 former.has(NameKey.of($0.name)) || reading.examples.position(of: $0.name) != nil
