@@ -4,6 +4,8 @@ import DocumentFiles
 struct FileSelection {
     /// The matching files in ascending order.
     private(set) var paths: [String]
+    /// Those of `paths` that are gone, but `MatchedFiles.mayBeUnmounted`.
+    private(set) var unmounted: Set<String> = []
     /// The default module, for the groups that name none.
     let module: String?
     /// The value without `MODULE=`.
@@ -24,13 +26,19 @@ struct FileSelection {
         module = String(name)
     }
 
-    /// Adds those of the pattern's former files that may still exist. A search skips a directory that it cannot read, and would so remove
-    /// the targets in it. If the pattern has no file left, `ListMerger.isMissing` reports that instead.
-    func keeping(_ former: [String]) -> FileSelection {
+    /// Adds those of the pattern's former files that may still exist. A search skips a directory that it cannot read or that is not
+    /// mounted, and would so remove the targets in it. If the pattern has no file left, `ListMerger.isMissing` reports that instead.
+    func keeping(_ former: [String], of matched: MatchedFiles) -> FileSelection {
         guard !paths.isEmpty, former != paths else { return self }
         let found: Set<String> = Set(paths)
         var kept: FileSelection = self
-        kept.paths += former.filter { !found.contains($0) && !FilePattern.isGone($0) }
+        for path in former where !found.contains(path) {
+            if FilePattern.isGone(path) {
+                guard matched.mayBeUnmounted(path, found: paths) else { continue }
+                kept.unmounted.insert(path)
+            }
+            kept.paths.append(path)
+        }
         return kept
     }
 }

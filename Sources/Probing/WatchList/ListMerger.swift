@@ -52,6 +52,11 @@ struct ListMerger {
         }
     }
 
+    mutating func isUnmounted(_ path: String) {
+        let text: String = "is gone, and its directory may be unmounted. If its targets should go, leave a file that holds []"
+        errors.add(.finding, Remark.Place(path), text)
+    }
+
     mutating func read(_ path: String, from snapshot: FileSnapshot, _ context: ListContext, unusableChecks: (Target) -> [String]) {
         guard entriesLeft >= 0 else { return }
         var notes = FileNotes(path: path)

@@ -47,7 +47,7 @@ public struct WatchFiles: Equatable, Sendable {
     }
 
     /// The files of each pattern.
-    func selections() -> [FileSelection] { patterns.map { FileSelection($0).keeping(matched.paths[$0] ?? []) } }
+    func selections() -> [FileSelection] { patterns.map { FileSelection($0).keeping(matched.paths[$0] ?? [], of: matched) } }
 
     func read(
         _ selections: [FileSelection], from snapshot: FileSnapshot, isOnlyCheck: Bool = false, unusableChecks: (Target) -> [String]
@@ -61,6 +61,10 @@ public struct WatchFiles: Equatable, Sendable {
         var seen: Set<[String?]> = []
         for selection in selections {
             for path in selection.paths where seen.insert([path, selection.module]).inserted {
+                guard !selection.unmounted.contains(path) else {
+                    merger.isUnmounted(path)
+                    continue
+                }
                 let context = ListContext(modules: modules, defaultModule: selection.module)
                 merger.read(path, from: snapshot, context, unusableChecks: unusableChecks)
             }

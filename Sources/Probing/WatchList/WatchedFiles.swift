@@ -49,7 +49,8 @@ public struct WatchedFiles: Sendable {
         read = (modules, moduleDigest)
         let result = Result { () throws(WatchListErrors) in try files.read(selections, from: snapshot, unusableChecks: unusableChecks) }
         if case .success = result {
-            matched.paths = Dictionary(zip(patterns, selections.map(\.paths)).filter { !$1.isEmpty }) { first, _ in first }
+            let paths: [(String, [String])] = zip(patterns, selections.map(\.paths)).filter { !$1.isEmpty }
+            matched = MatchedFiles(paths: Dictionary(paths) { first, _ in first })
         }
         return result
     }

@@ -6,6 +6,7 @@ import subprocess
 import threading
 from contextlib import ExitStack
 
+import pytest
 from programs import eventually
 
 MODULES = "modules:\n  port: {prober: tcp}\n  socket: {prober: unix}\n"
@@ -45,13 +46,14 @@ def generate(cleanup, step):
     cleanup.callback(is_done.set)
 
 
-def test_an_unmounted_directory_removes_no_target(start_cluster, tmp_path, binary):
+@pytest.mark.parametrize("patterns", [["web/*.yml", "db/*.yml"], ["*/*.yml"]], ids=["own-pattern", "shared-pattern"])
+def test_an_unmounted_directory_removes_no_target(start_cluster, tmp_path, binary, patterns):
     write(tmp_path / "web/a.yml", web="tcp")
     write(tmp_path / "db/a.yml", db="tcp")
-    flags = ["--watch.file=web/*.yml", "--watch.file=db/*.yml", "--watch.file=web/*.json"]
+    flags = [f"--watch.file={pattern}" for pattern in [*patterns, "web/*.json"]]
     node, both, refusal = start_cluster(*flags, names="a"), {"web": "tcp", "db": "tcp"}, "leave a file that holds []"
     expect(node, **both)
-    (tmp_path / "db").rename(tmp_path / "disk")
+    (tmp_path / "db").rename(tmp_path / ".disk")
     (tmp_path / "db").mkdir()
     expect(node, refusal, **both)
     node.kill("a")
@@ -60,7 +62,7 @@ def test_an_unmounted_directory_removes_no_target(start_cluster, tmp_path, binar
     assert checked.returncode == 2 and refusal in checked.stderr
     node.start("a")
     expect(node, refusal, **both)
-    (tmp_path / "disk").replace(tmp_path / "db")
+    (tmp_path / ".disk").replace(tmp_path / "db")
     expect(node, **both)
     write(tmp_path / "db/a.yml")
     expect(node, web="tcp")

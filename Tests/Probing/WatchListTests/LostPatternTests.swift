@@ -56,6 +56,47 @@ import Testing
         }
     }
 
+    private mutating func watchSites(_ file: String) throws {
+        for site in ["east", "west"] {
+            try FileManager.default.createDirectory(atPath: folder.path("\(site)/lists"), withIntermediateDirectories: true)
+            try folder.write("- targets: [\(site)]", to: "\(site)/\(file)")
+        }
+        files = WatchedFiles(patterns: [folder.path("*/" + file.replacing("a.yml", with: "*.yml"))])
+        #expect(try read() == ["east", "west"])
+    }
+
+    private func unmountWest() throws {
+        try FileManager.default.moveItem(atPath: folder.path("west"), toPath: folder.path(".disk"))
+        try FileManager.default.createDirectory(atPath: folder.path("west"), withIntermediateDirectories: false)
+    }
+
+    @Test(arguments: ["a.yml", "lists/a.yml"]) mutating func `one empty mount point is an error, also after a restart`(file: String) throws
+    {
+        try watchSites(file)
+        try files.matched.write(storagePath: folder.path("."))
+        try unmountWest()
+        let error = "west/\(file): is gone, and its directory may be unmounted. If its targets should go, leave a file that holds []"
+        #expect(try read() == [error])
+        let pattern = folder.path("*/" + file.replacing("a.yml", with: "*.yml"))
+        files = WatchedFiles(patterns: [pattern], matched: MatchedFiles(storagePath: folder.path(".")))
+        #expect(try read() == [error])
+        try remove("west")
+        #expect(try read() == ["east"])
+    }
+
+    @Test(arguments: ["west/lists/a.yml", "west/lists", "west"]) mutating func `a site's last file may be deleted`(path: String) throws {
+        try watchSites("lists/a.yml")
+        try remove(path)
+        #expect(try read() == ["east"])
+    }
+
+    @Test mutating func `a new directory with other files replaces the former ones`() throws {
+        try watchSites("a.yml")
+        try unmountWest()
+        try folder.write("[]", to: "west/b.yml")
+        #expect(try read() == ["east"])
+    }
+
     /// A loop of links fails a search as a broken mount does, and also for root.
     @Test mutating func `one of several directories that cannot be searched is an error`() throws {
         for site in ["east", "west"] {
