@@ -29,8 +29,8 @@ struct GroupSettings {
     /// The target for an entry under `targets`.
     func target(_ text: String) throws(AddressError) -> Target {
         var target: Target = try probe.target(text)
-        target.name = member ?? text
         target.labels = labels
+        target.name = member ?? text + target.variantSuffix
         guard let member, Redaction.address(member) != Redaction.prose(member), target.nameRule == .address else { return target }
         // `watch export` also writes generated names as `member`. Nobody has chosen to publish those.
         let isGenerated: Bool = member.contains(Redaction.mask) || member.contains("#" + target.probedModule)

@@ -30,10 +30,16 @@ extension Target {
     }
 
     /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp` or `example.com#MX`.
-    public func name(qualifiedBy module: String) -> String {
-        var words: [String] = !hasBuiltInModule || variant.isEmpty ? [name, module] : [name]
+    public func name(qualifiedBy module: String) -> String { name + qualifier(module) }
+
+    /// What the name of a listed target with a `variant` ends with, unless the label `member` names it. Other entries of the address play no
+    /// part in that name, so their order cannot hand one check's history to another.
+    public var variantSuffix: String { variant.isEmpty ? "" : qualifier(module) }
+
+    private func qualifier(_ module: String) -> String {
+        var words: [String] = !hasBuiltInModule || variant.isEmpty ? [module] : []
         if !hostname.isEmpty { words.append(hostname) }
-        return (words + variant).joined(separator: "#")
+        return (words + variant).map { "#" + $0 }.joined()
     }
 
     var hasBuiltInModule: Bool { module.isEmpty || module.hasPrefix(Target.builtInPrefix) }

@@ -20,7 +20,9 @@ struct TargetSpelling {
         // A name that is only the masked address needs no label `member`, because the reader masks the address again.
         let mayBeGenerated: Bool = MaskedName.hasMask(stored.name) && !stored.labels.contains(Target.unmaskedName)
         let rules: [Redaction.Rule] = mayBeGenerated ? [.address, .former] : []
-        if rules.contains(where: { MaskedName(stored.address, rule: $0)?.text() == stored.name }) { target.name = stored.address }
+        if rules.contains(where: { MaskedName(stored.address, followedBy: stored.variantSuffix, rule: $0)?.text() == stored.name }) {
+            target.name = stored.address + stored.variantSuffix
+        }
         let isBuiltIn: Bool = target.hasBuiltInModule
         let context: ListContext = ListContext(modules: isBuiltIn ? modules : .allInFile, defaultModule: nil)
         let module: String = (isBuiltIn && !modules.isBuiltIn(target.probedModule) ? Target.builtInPrefix : "") + target.probedModule
@@ -79,7 +81,9 @@ struct TargetSpelling {
         let address: Substring.UTF8View = target.address[...].utf8
         let rest: Substring.UTF8View = hasScheme ? address.drop { $0 != .slash }.dropFirst(2) : address
         let needsMember: Bool = isSimple && !target.name.hasPrefix("[") && host(target.name.utf8) != host(rest)
-        return needsMember ? (target.address, [Target.Label(name: "member", value: target.name)]) : (target.name, [])
+        if needsMember { return (target.address, [Target.Label(name: "member", value: target.name)]) }
+        let suffix: String = target.variantSuffix
+        return (!suffix.isEmpty && target.name.hasSuffix(suffix) ? String(target.name.dropLast(suffix.count)) : target.name, [])
     }
 
     private static func addresses(of target: Target) -> [Address] {

@@ -155,11 +155,13 @@ extension Target {
     var chosenTitle: String? { publishedSetting("quorum_title").flatMap { $0.allSatisfy(\.isWhitespace) ? nil : $0 } }
 
     /// The target's name with secrets masked, and without the suffixes that make it unique:
-    /// `ADDRESS#HASH#MODULE#HOSTNAME#TEAM#SEVERITY@JOB` gives `ADDRESS`.
+    /// `ADDRESS#HASH#MODULE#HOSTNAME#VARIANT#TEAM#SEVERITY@JOB` gives `ADDRESS`.
     fileprivate var plainName: String {
         var rest: Substring = name[...]
-        let further: String = name.contains("#") ? ownerSuffix : ""
-        for (mark, part) in [("@", source), ("", further), ("#", hostname)] where !part.isEmpty && rest.hasSuffix(mark + part) {
+        let isMarked: Bool = name.contains("#")
+        let further: String = isMarked ? ownerSuffix : ""
+        let suffixes: [(mark: String, part: String)] = [("@", source), ("", further), ("", isMarked ? variantSuffix : ""), ("#", hostname)]
+        for (mark, part) in suffixes where !part.isEmpty && rest.hasSuffix(mark + part) {
             rest = rest.dropLast(mark.count + part.count)
         }
         if let mark = rest.lastIndex(of: "#") {

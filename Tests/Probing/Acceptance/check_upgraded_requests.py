@@ -51,7 +51,8 @@ def test_the_labels_wait_for_the_last_member_and_end_the_way_back(cleanup, tmp_p
     assert not any(b"Hush" in path.read_bytes() for path in (tmp_path / "c").iterdir() if path.is_file())
 
     cluster.start("c", "--watch.file=new.json")
-    states = {"shop": "down", "shop#POST": "up", "shop.example": "up", f"shop.example#MX#{server.address}": "up", imported: "unknown"}
+    states = {"shop": "down", "shop#POST": "up", imported: "unknown"}
+    states |= {f"shop.example#{kind}#{server.address}": "up" for kind in ["A", "MX"]}
     for node in "abc":
         cluster.wait_for(states, name=node)
 

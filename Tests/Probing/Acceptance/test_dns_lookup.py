@@ -134,7 +134,7 @@ def test_a_deleted_mx_record_pages(network, cleanup, tmp_path, start_cluster):
     cluster = start_cluster("--watch.file=targets.json", "--watch.interval=1s", "--alert.for=0s",
                             f"--alert.alertmanager={alertmanager.url}", launcher=lambda name: network.launcher)
     named = "shop.example#A#127.0.0.4:53"
-    states = dict.fromkeys(["shop.example", "shop.example#MX", named, *names], "up")
+    states = dict.fromkeys(["shop.example#A", "shop.example#MX", named, *(f"{name}#A" for name in names)], "up")
     cluster.wait_for(states)
 
     def outages(name):
@@ -152,15 +152,16 @@ def test_a_deleted_mx_record_pages(network, cleanup, tmp_path, start_cluster):
 
     start = outages("shop.example#MX")[0]["start"]
     mail[1]["quorum_dns_answer"] = "20 old.example"
-    write_groups(tmp_path / "targets.json", ("shop.example", own), mail, *rest)
+    write_groups(tmp_path / "targets.json", mail, ("shop.example", own), *rest)
     cluster.wait_for(states)
     assert start in [one["start"] for one in outages("shop.example#MX")]
+    assert start not in [one["start"] for one in outages("shop.example#A")]
 
     server.stop()
 
     def has_no_result():
         assert cluster.targets()[named]["state"] == "down"
-        probers = json.loads(cluster.get(f"/api/v1/target?name={names[0]}"))["probers"]
+        probers = json.loads(cluster.get(f"/api/v1/target?name={names[0]}%23A"))["probers"]
         assert [one["result"] for one in probers] == ["no_result"] * 3
     eventually(has_no_result)
     assert [name for name, one in cluster.targets().items() if one["state"] == "down"] == [named]

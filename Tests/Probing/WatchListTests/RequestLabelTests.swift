@@ -38,8 +38,24 @@ import Testing
         ]
         let targets: [Target] = try entries(labels)
         #expect(targets.map(\.name) == ["a", "a#A", "a#MX", "a#MX#ns.example", "a#POST"])
-        #expect(try read(ListExport(targets, modules: .builtIn).yaml).targets == targets)
+        #expect(try entries(labels.reversed()) == targets)
+        #expect(try labels.flatMap { try entries([$0]) }.sorted { $0.name < $1.name } == targets)
+        let exported: String = ListExport(targets, modules: .builtIn).yaml
+        #expect(try read(exported).targets == targets && !exported.contains("member"))
         #expect(try entries(["module: http, quorum_method: GET", "module: http"]).map(\.name) == ["a"])
+    }
+
+    @Test func aMaskedNameEndsWithItsMethodAndIsExportedAsItWasWritten() throws {
+        let targets: [Target] = try read("- {targets: ['http://a/?token=hush'], labels: {module: http, quorum_method: POST}}").targets
+        #expect(targets.map { $0.name.hasSuffix("#POST") && !$0.name.contains("hush") } == [true])
+        let exported: String = ListExport(targets, modules: .builtIn).yaml
+        #expect(try read(exported).targets == targets && !exported.contains("member"))
+    }
+
+    @Test(arguments: ["a", "mail", "a#TXT"]) func aChosenNameGetsNoSuffix(name: String) throws {
+        let targets: [Target] = try entries(["module: dns_lookup, quorum_dns_type: MX, member: '\(name)'"])
+        #expect(targets.map(\.name) == [name])
+        #expect(try read(ListExport(targets, modules: .builtIn).yaml).targets == targets)
     }
 
     @Test(arguments: [

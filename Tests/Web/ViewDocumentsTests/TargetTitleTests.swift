@@ -27,6 +27,15 @@ import Testing
             ])
     }
 
+    @Test func `a title has a record's type only where it tells two targets apart`() {
+        let targets = [("a", "A"), ("a", "MX"), ("b", "MX")].map { (host: String, type: String) -> Target in
+            var target = Target(name: host + "#" + type, address: host, labels: [Target.Label(name: "quorum_dns_type", value: type)])
+            target.module = Target.builtInPrefix + Target.dnsLookup
+            return target
+        }
+        #expect(TargetTitles(targets).all == ["a#A", "a#MX", "b"])
+    }
+
     @Test func `targets of several teams have the team in their titles`() {
         let targets = [("db:1", "lab"), ("db:1#shop", "shop")].map { name, team in
             Target(name: name, address: "db:1", labels: [Target.Label(name: "team", value: team)])
