@@ -60,6 +60,20 @@ import Testing
         #expect(status.title == (titles?.first ?? "t1"))
     }
 
+    /// A target that is down has the same state whether or not it is flapping, and only the time ends the flapping.
+    @Test(arguments: [(119, true), (120, false)] as [(UInt64, Bool)])
+    func theEndOfFlappingChangesTheOutages(seconds: UInt64, isSame: Bool) throws {
+        let readings = try [1, seconds].map { (seconds: UInt64) -> ViewReading in
+            var view = try self.view([Self.row(1, isUp: false, changeWeight: 6_000)], at: seconds)
+            view.uptime = UptimeHistory()
+            view.uptime?.keepsDetails = true
+            return ViewReading(view)
+        }
+        #expect(readings[0].hasSameStates(as: readings[1]))
+        #expect(OutageInputs(readings[0].view) != nil && OutageInputs(readings[0].view) == OutageInputs(readings[1].view))
+        #expect(readings[0].hasSameTargetOutages(as: readings[1]) == isSame)
+    }
+
     /// The maintenance ends after 60 s, and the flapping after 120 s. The former reading can also be of a later view.
     @Test func aReadingIsTheSameWhicheverItFollows() throws {
         let rows = [Self.row(1, isUp: true), Self.row(2, isUp: true, changeWeight: 6_000)]
