@@ -73,30 +73,6 @@ def test_a_pooler_that_passes_on_each_refusal_stays_up(cleanup, tmp_path, binary
     cluster.wait_for({"refusing": "down", "waiting": "up"})
 
 
-def test_an_edited_target_counts_as_new_unless_it_is_down(cleanup, tmp_path, binary):
-    unprepared, losing = Pooler(cleanup, LOGIN_FAILS), Pooler(cleanup, ASKS_FOR_PASSWORD)
-    address = f"127.0.0.1:{unprepared.port}"
-    write_list(tmp_path, {"edited": (address, "tcp_connect"), "moved": (f"127.0.0.1:{losing.port}", "postgres_ping")})
-    cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", names="a")
-    cluster.wait_for({"edited": "up", "moved": "up"})
-    losing.responses = [LOGIN_FAILS]
-    cluster.wait_for({"edited": "up", "moved": "down"})
-
-    def shows_only_the_outage():
-        assert "the pooler has no server" in cluster.targets()["edited"].get("detail", "")
-        assert {name: target["state"] for name, target in cluster.targets().items()} == {"edited": "unknown", "moved": "down"}
-    standby = Pooler(cleanup, LOGIN_FAILS)
-    write_list(tmp_path, {"edited": (address, "postgres_ping"), "moved": (f"127.0.0.1:{standby.port}", "postgres_ping")})
-    eventually(shows_only_the_outage)
-    cluster.kill("a")
-    cluster.start("a")
-    eventually(shows_only_the_outage)
-    assert json.loads(cluster.succeed("watch", "show", "edited", "--json"))["history"]["outages"] == []
-    for response, state in (ASKS_FOR_PASSWORD, "up"), (LOGIN_FAILS, "down"):
-        unprepared.responses = [response]
-        cluster.wait_for({"edited": state, "moved": "down"})
-
-
 def test_only_a_target_that_has_been_up_goes_down(cleanup, tmp_path, binary):
     network = Network(cleanup, tmp_path)
     hosts = f"{WITHOUT_ROUTE} six.example both.example moved.example\n127.0.0.1 both.example\n"

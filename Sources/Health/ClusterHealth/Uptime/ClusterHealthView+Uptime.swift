@@ -3,13 +3,8 @@ import RaftCore
 extension ClusterHealthView {
     /// Whether the target has ever been up. The history follows a target through a rename. The row's counter adds what the history lacks:
     /// the time in maintenance, and the time before the last 90 days.
-    ///
-    /// An edit of the address or the module gives the target a row without a verdict, which continues the counter of another probe. Such a
-    /// target counts as new, unless the edit came during an outage.
     public func hasBeenUp(_ target: TargetID) -> Bool {
-        if let position = targetSet.position(of: target), targetSet.rows[position].timesUp > 0 {
-            return targetSet.rows[position].isUp != nil || uptime?.targets.track(of: UInt64(target.rawValue))?.hasOutage == true
-        }
+        if let position = targetSet.position(of: target), targetSet.rows[position].timesUp > 0 { return true }
         return uptime?.targets.totals(of: UInt64(target.rawValue), last: UptimeWindow.quarter.milliseconds).up ?? 0 > 0
     }
 

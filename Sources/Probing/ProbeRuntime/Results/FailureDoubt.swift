@@ -2,6 +2,9 @@
 ///
 /// One probe cannot tell. So the probe's outcome counts for a target that has been up, and is no result for any other listed target. A
 /// one-off probe has no history, and reports its outcome.
+///
+/// A target that has been up was usually probed in the same way. But its history follows its name, also across an edit of its address or
+/// module. After such an edit, a failure that concerns only the probers takes the target down.
 public enum FailureDoubt: Equatable, Sendable {
     /// This machine has no route to the target's IPv6 address.
     case noIPv6Route
