@@ -28,9 +28,9 @@ check-release:
 		'packages 15: servers test-tools check-tools' \
 		'build 30: build | $(DOWNLOADS) | former-source former-program' \
 		'simulation 70: simulator lab simulate &' \
-		'outages 27: test-nights | test-waits test-leaks | test-databases' \
+		'outages 27: test-waits test-leaks | test-databases | test-nights' \
 		'names 25: test-fallbacks | test-stores' \
-		'recovery 25: test-receivers | test-repairs | test-upgrade' \
+		'recovery 25: test-upgrade | test-receivers | test-repairs' \
 		'scale 20: test-large' \
 		'rolling 10: test-rolling-upgrade'
 

@@ -44,13 +44,16 @@ former-program: former-source
 		$(call build,--product quorum-exporter $(FASTEST))
 endif
 
-UPGRADES := $(patsubst %,Tests/App/Acceptance/check_%.py,spanning_outage former_rules former_warnings upgraded_lists upgraded_names \
-	mixed_lists mixed_response_times mixed_histogram)
-UPGRADES += Tests/Consensus/Acceptance/check_membership.py Tests/Probing/Acceptance/check_upgraded_requests.py
+# The longest files come first. The former program is unoptimised, so only five files run at a time.
+UPGRADES := $(patsubst %,Tests/App/Acceptance/check_%.py,former_rules former_warnings spanning_outage)
+UPGRADES += Tests/Consensus/Acceptance/check_membership.py
+UPGRADES += $(patsubst %,Tests/App/Acceptance/check_%.py,upgraded_names mixed_lists upgraded_lists mixed_response_times mixed_histogram)
+UPGRADES += Tests/Probing/Acceptance/check_upgraded_requests.py
 
 ## runs this version beside the former one, and upgrades during outages: FORMER=COMMIT (root)
 test-upgrade: $(CHECK_READY) former-program former-source
-	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" $(call each_file,$(UPGRADES))
+	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" \
+		$(CHECK) --dist=loadfile --no-loadscope-reorder --numprocesses=5 $(UPGRADES)
 
 # It limits the time without a view, so `check-release` runs it alone. There, the laboratory shares the release program's modules.
 ## upgrades and downgrades three nodes while they are scraped: FORMER=COMMIT

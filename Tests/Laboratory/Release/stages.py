@@ -125,7 +125,7 @@ class Check:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--stagger", type=float, default=45, help="seconds between the lanes' starts, because each starts many nodes")
+    parser.add_argument("--stagger", type=float, default=120, help="seconds between the lanes' starts, because each starts many nodes")
     parser.add_argument("directory", type=Path, help="for the logs")
     parser.add_argument("stages", type=Stage, nargs="+")
     arguments = parser.parse_args()
