@@ -3,6 +3,7 @@
 import os
 
 import pytest
+from programs import eventually
 from test_response_times import FLAGS, chart, counts, shows, stop, write_list
 from timed_sites import start_timed_site
 
@@ -14,9 +15,12 @@ def test_a_former_node_is_named_until_it_is_upgraded(start_cluster, cleanup, tmp
     cluster = start_cluster(*FLAGS, launcher=lambda name: swap if name == "c" else [])
     cluster.succeed("transfer-leadership", f"--to={leader}")
     before = counts(cluster, "site", 10, probers="ab")
-    document = chart(cluster, "site")
-    assert [(one["name"], one["reason"]) for one in document["missing_probers"]] == [("c", "old_version")]
-    assert document["median"]["p50_seconds"] > 0.045
+
+    def names_the_former_node():
+        document = chart(cluster, "site")
+        assert [(one["name"], one["reason"]) for one in document["missing_probers"]] == [("c", "old_version")]
+        assert document["median"]["p50_seconds"] > 0.045
+    eventually(names_the_former_node)
 
     # The timeline shares the frames with the response times.
     for name in "ac":

@@ -36,10 +36,12 @@ def test_the_labels_wait_for_the_last_member_and_end_the_way_back(cleanup, tmp_p
             assert cluster.leader() == node
         eventually(check)
 
+    def expect_shop(node):
+        assert "shop" in cluster.targets(node)
     cluster.command[0] = binary
     for node in "ab":
         upgrade(node)
-        eventually(lambda node=node: cluster.targets(node)["shop"])
+        eventually(lambda node=node: expect_shop(node))
     write_groups(tmp_path / "new.json", plain, posted, ("shop.example", server.labels()), ("shop.example", server.labels(type="MX")))
     for leader in "ca":
         lead(leader)
