@@ -32,9 +32,9 @@ extension Target {
     /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp` or `example.com#MX`.
     public func name(qualifiedBy module: String) -> String { name + qualifier(module) }
 
-    /// What the name of a listed target with a `variant` ends with, unless the label `member` names it. Other entries of the address play no
-    /// part in that name, so their order cannot hand one check's history to another.
-    public var variantSuffix: String { variant.isEmpty ? "" : qualifier(module) }
+    /// What the name of a listed DNS lookup ends with, unless the label `member` names it. Other entries of the address play no part in
+    /// that name, so their order cannot hand one record's history to another. A URL keeps its name and its history when it gets a method.
+    public var variantSuffix: String { isDNSLookup ? qualifier(module) : "" }
 
     private func qualifier(_ module: String) -> String {
         var words: [String] = !hasBuiltInModule || variant.isEmpty ? [module] : []

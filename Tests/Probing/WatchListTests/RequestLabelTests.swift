@@ -38,18 +38,16 @@ import Testing
         ]
         let targets: [Target] = try entries(labels)
         #expect(targets.map(\.name) == ["a", "a#A", "a#MX", "a#MX#ns.example", "a#POST"])
-        #expect(try entries(labels.reversed()) == targets)
-        #expect(try labels.flatMap { try entries([$0]) }.sorted { $0.name < $1.name } == targets)
-        let exported: String = ListExport(targets, modules: .builtIn).yaml
-        #expect(try read(exported).targets == targets && !exported.contains("member"))
+        #expect(try read(ListExport(targets, modules: .builtIn).yaml).targets == targets)
+        let lookups: [Target] = Array(targets[1...3])
+        #expect(try entries(labels[2...].reversed()) == lookups)
+        #expect(try labels[2...].flatMap { try entries([$0]) }.sorted { $0.name < $1.name } == lookups)
+        #expect(!ListExport(lookups, modules: .builtIn).yaml.contains("member"))
         #expect(try entries(["module: http, quorum_method: GET", "module: http"]).map(\.name) == ["a"])
     }
 
-    @Test func aMaskedNameEndsWithItsMethodAndIsExportedAsItWasWritten() throws {
-        let targets: [Target] = try read("- {targets: ['http://a/?token=hush'], labels: {module: http, quorum_method: POST}}").targets
-        #expect(targets.map { $0.name.hasSuffix("#POST") && !$0.name.contains("hush") } == [true])
-        let exported: String = ListExport(targets, modules: .builtIn).yaml
-        #expect(try read(exported).targets == targets && !exported.contains("member"))
+    @Test func aURLKeepsItsNameWhenItGetsAMethod() throws {
+        #expect(try entries(["module: http, quorum_method: POST"]).map(\.name) == ["a"])
     }
 
     @Test(arguments: ["a", "mail", "a#TXT"]) func aChosenNameGetsNoSuffix(name: String) throws {
