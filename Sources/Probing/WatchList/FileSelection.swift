@@ -34,7 +34,7 @@ struct FileSelection {
         var kept: FileSelection = self
         for path in former where !found.contains(path) {
             if FilePattern.isGone(path) {
-                guard matched.mayBeUnmounted(path, found: paths) else { continue }
+                guard matched.mayBeUnmounted(path) else { continue }
                 kept.unmounted.insert(path)
             }
             kept.paths.append(path)

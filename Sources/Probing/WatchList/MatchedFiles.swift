@@ -36,10 +36,11 @@ public struct MatchedFiles: Codable, Equatable, Sendable {
     }
 
     /// Whether a file that is gone may be on a disk that is no longer mounted. What is left of its path then ends in another directory than
-    /// before, with none of the `found` files. Deleting the file or its directory leaves the same directories. This blocks on the disk.
-    func mayBeUnmounted(_ path: String, found: [String]) -> Bool {
+    /// before, which is empty. A deletion leaves the same directories, and a deployment new ones with files. This blocks on the disk.
+    func mayBeUnmounted(_ path: String) -> Bool {
         guard let directory = Self.directories(above: path).last(where: { !FilePattern.isGone($0) }) else { return false }
-        return inodes[directory] != Self.inode(of: directory) && !found.contains { $0.hasPrefix(directory + "/") }
+        guard inodes[directory] != Self.inode(of: directory) else { return false }
+        do { return try FileManager.default.contentsOfDirectory(atPath: directory).isEmpty } catch { return true }
     }
 
     /// For `a/b/c.yml`, these are `a` and `a/b`.

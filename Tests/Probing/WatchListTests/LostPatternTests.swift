@@ -90,10 +90,10 @@ import Testing
         #expect(try read() == ["east"])
     }
 
-    @Test mutating func `a new directory with other files replaces the former ones`() throws {
+    @Test(arguments: ["b.yml", "README"]) mutating func `a new directory with other files replaces the former ones`(file: String) throws {
         try watchSites("a.yml")
         try unmountWest()
-        try folder.write("[]", to: "west/b.yml")
+        try folder.write("[]", to: "west/" + file)
         #expect(try read() == ["east"])
     }
 

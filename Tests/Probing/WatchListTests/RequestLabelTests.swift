@@ -40,7 +40,7 @@ import Testing
         #expect(targets.map(\.name) == ["a", "a#A", "a#MX", "a#MX#ns.example", "a#POST"])
         #expect(try read(ListExport(targets, modules: .builtIn).yaml).targets == targets)
         let lookups: [Target] = Array(targets[1...3])
-        #expect(try entries(labels[2...].reversed()) == lookups)
+        #expect(try entries(Array(labels[2...].reversed())) == lookups)
         #expect(try labels[2...].flatMap { try entries([$0]) }.sorted { $0.name < $1.name } == lookups)
         #expect(!ListExport(lookups, modules: .builtIn).yaml.contains("member"))
         #expect(try entries(["module: http, quorum_method: GET", "module: http"]).map(\.name) == ["a"])
