@@ -169,6 +169,20 @@ import Testing
         #expect(site.active == "abcdx" && site.held == ["", "", ""])
     }
 
+    @Test(arguments: [true, false]) func `a rollback lasts although a node was stopped before it saw its own report`(isFirst: Bool) throws {
+        var site = try Deployment()
+        if !isFirst { try site.write("abcd", to: 0, 1) }
+        site.machines[2].file = FileReading(Deployment.list("abcd"))
+        try site.send(try #require(site.decide(2) as ListEdit?))
+        try site.stop(2)
+        try site.write("abcd", to: 0, 1)
+        try site.write("a", to: 0, 1, 2)
+        try site.apply("abcd")
+        try site.start(2)
+        try site.write("e", to: 0, 1, 2)
+        #expect(site.active == "bcde" && site.held == ["", "", ""])
+    }
+
     @Test(arguments: [true, false]) func `the next deployment applies a late removal that nobody has undone`(hasSeenIt: Bool) throws {
         var site = try Deployment()
         site.machines[2].file = FileReading(Deployment.list("abcd"))

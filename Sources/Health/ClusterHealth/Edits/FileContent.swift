@@ -60,7 +60,7 @@ struct FileContent: Codable, Equatable, Sendable {
     var isLate: Bool = false
     /// Whether the content is, or was edited from, a first content that has never been the active list.
     var isFirst: Bool = false
-    /// The raw `TargetSet.lastID` at the last decision, if that decision has sent nothing. Any later target is somebody else's.
+    /// The raw `TargetSet.lastID` after the last decision and its own additions. Any later target is somebody else's.
     var lastTarget: UInt32?
     /// The sorted keys of the targets that somebody else has added again, as a rollback does, while this node was not looking. The node
     /// cannot tell that from their digests. That decision may be the later one, so an agreement drops what is held about these targets.

@@ -113,6 +113,8 @@ public struct FileMemory: Codable, Equatable, Sendable {
         guard plan.list.isWithinLimits, situation.allowsMerging || edit.isWholeList(in: targetSet) else {
             return Decision(edit: nil, held: ListDifference(TargetPair.differing(active: active.targets, written: reading.list.targets)))
         }
+        // The node may be stopped before it sees the edit take effect.
+        plan.content.lastTarget = targetSet.lastID.rawValue &+ UInt32(plan.list.targets.count { !active.contains($0.name) })
         proposals.removeAll { $0.file == present.list }
         proposals = proposals.suffix(Self.maximumProposals - 1) + [Proposal(file: present.list, content: plan.content)]
         return Decision(edit: edit, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
