@@ -208,6 +208,7 @@ class Cluster:
             self.program.kill(name)
         # A shorter time without a view counts as an ordinary leader change.
         time.sleep(6)
+        self.observe("json /api/v1/view .members[].contact string")
         self.start("b")
 
     def stop_nodes(self) -> None:
