@@ -84,7 +84,7 @@ test-package: servers $(PROGRAM_READY) package image .build-release/unicode.flag
 	FORMER_PACKAGE=$(FORMER_DEB) $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{guide,installer,first_year,team,service_advice}.py & \
 	status=0; \
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) || status=1; \
-	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py || status=1; \
+	FORMER_PACKAGE=$(FORMER_DEB) $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{packages,upgrading}.py || status=1; \
 	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) \
 		Tests/App/Deployment/check_{operator,pod_updates,pings}.py || status=1; \
 	wait $$! && exit $$status

@@ -1,13 +1,12 @@
 """The tasks of docs/changing.md, beginning with the package in FORMER_PACKAGE. For `make test-package`; `-s` prints all commands."""
 
 import json
-import os
 import re
 import socketserver
 
 from containers import GATEWAY, wait_for_targets
 from programs import eventually, fetch, login, request, serve
-from guided_site import NOTIFY, PAGE_SECONDS, TARGETS, blocks, expect_refusal, section_of
+from guided_site import NOTIFY, PAGE_SECONDS, TARGETS, blocks, expect_refusal, install_former, section_of
 
 MANUAL, UPDATE = "docs/changing.md", "Update and install"
 DOWN, SHOP, ADDED = "db1.example:5432", "https://shop.example/", "shop.example:443"
@@ -15,11 +14,6 @@ LIST = f"- {{targets: ['{DOWN}'], labels: {{module: tcp_connect}}}}\n- {{targets
 MODULES = "modules: {tcp_connect: {prober: tcp}, http_2xx: {prober: http}, port: {prober: tcp}}"
 LOGIN = login("quorum", "secret")
 PACKAGES = "cd; apt install ./quorum-exporter_*.deb prometheus-alertmanager"
-
-
-def install_former(machine):
-    with open(os.environ["FORMER_PACKAGE"], "rb") as package:
-        machine.sh("cat >/tmp/former.deb; dpkg --install /tmp/former.deb", stdin=package)
 
 
 def edit(admin, heading):
@@ -150,24 +144,3 @@ def test_the_first_year(start_site, cleanup):
     said = machines["a"].sh(purge)
     left = machines["a"].sh(f"grep -rlE '{NOTIFY}|PRIVATE KEY' /etc/quorum-exporter /etc/prometheus /etc/default || true").split()
     assert left and all(path in said or path.startswith("/etc/quorum-exporter/") for path in left) and " /etc/quorum-exporter" in said
-
-
-def test_three_machines_of_the_former_release_are_taken_over(start_site):
-    site = start_site("a", "b", "c")
-    a = site.machines["a"]
-    for machine in site.machines.values():
-        install_former(machine)
-    a.sh(f"""cd; quorum-exporter init a.example b.example c.example --notify https://{NOTIFY}
-        for name in a b c; do scp -r setup/$name $name.example: && ssh $name.example ./$name/install; done""")
-    a.sh(f"cat >{TARGETS}", input=LIST)
-    site.webhook.wait_for("firing", "QuorumServerDown", DOWN, seconds=PAGE_SECONDS)
-    for machine in site.machines.values():
-        machine.sh(PACKAGES)
-        expect_voters(machine, "abc")
-    ((_, _, commands),) = blocks(MANUAL, UPDATE)
-    a.sh("cd; " + commands)
-    for name, machine in site.machines.items():
-        assert f"{name} is up to date" in machine.sh(f"~/{name}/install")
-        wait_for_targets(site.hosts[name].address, {DOWN: "down", SHOP: "up"})
-    a.expect("amtool cluster show --output=json", "(?s)(:9094.*){3}")
-    assert site.webhook.statuses("QuorumServerDown") == ["firing"]

@@ -2,9 +2,9 @@
 
 import re
 
-from check_first_year import expect_voters, install_former, processes
+from check_first_year import expect_voters, processes
 from containers import wait_for_targets
-from guided_site import TARGETS, blocks, section_of
+from guided_site import TARGETS, blocks, install_former, section_of
 from programs import eventually
 
 MANUAL, SHOP = "docs/git.md", "https://shop.example/"

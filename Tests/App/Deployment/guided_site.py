@@ -6,6 +6,7 @@ A comment before each block says where it runs, and what follows:
     <!-- run on a, then expect a page about TARGET -->
 """
 
+import os
 import re
 import ssl
 import threading
@@ -131,6 +132,11 @@ class Site:
                               "| xargs -I FILE find FILE -perm /o=rwx") == ""
             for user, key in [("prometheus", "quorum-exporter/member.key"), ("quorum-exporter", "prometheus/alertmanager-tls/api.key")]:
                 machine.sh(f"test -s /etc/{key}; ! setpriv --reuid={user} --regid={user} --init-groups test -r /etc/{key}")
+
+
+def install_former(machine):
+    with open(os.environ["FORMER_PACKAGE"], "rb") as package:
+        machine.sh("cat >/tmp/former.deb; dpkg --install /tmp/former.deb", stdin=package)
 
 
 def expect_refusal(machine, command, reason):
