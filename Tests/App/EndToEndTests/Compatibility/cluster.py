@@ -25,10 +25,11 @@ PAGES = [
     "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
     "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
     "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01", "/api/v1/uptime?outages=true",
-    "/api/v1/timeline", "/api/v1/timeline?target=closed", "/api/v1/target?name=patient",
+    "/api/v1/timeline", "/api/v1/timeline?target=closed", "/api/v1/target?name=patient", "/api/v1/response-times?name=secure",
 ]
 PUBLIC_PAGES = [
     "/", "/status.json", "/logo", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody",
+    "/badge/latency.svg?title=Secure", "/feed.atom",
 ]
 
 
@@ -58,7 +59,8 @@ class Cluster:
         for name in "da":
             self.start(name)
         self.observe("json /api/v1/status .waiting_for[].reason string", "route GET /http_sd 503",
-                     "public-route GET /badge/state.svg 503", "public-route GET /badge/uptime.svg 503")
+                     "public-route GET /badge/state.svg 503", "public-route GET /badge/uptime.svg 503",
+                     "public-route GET /badge/latency.svg 503", "public-route GET /feed.atom 503")
         self.command("status", "without a leader")
         for name in "bc":
             self.start(name)
@@ -77,6 +79,7 @@ class Cluster:
                      "json /api/v1/status .tolerance.lagging[] string")
         self.observe("label quorum_page_waiting role=", "json /api/v1/view .members[].page.reason string",
                      "json /api/v1/status .members[].page.reason string")
+        self.observe(*(line for line in released if ".missing_probers" in line))
         shutil.rmtree(self.program.directory / "c")
         self.start("c")
         self.observe("json /api/v1/status .peers[].lost_store boolean", "metric quorum_storage_snapshot_size_bytes gauge")
@@ -110,7 +113,7 @@ class Cluster:
             {"targets": [self.closed], "labels": {"member": "private", "rack": "down", "module": "port", "quorum_probers": "a"}},
             {"targets": [self.closed], "labels": {"member": "orphan", "quorum_probers": "nobody"}},
         ]
-        groups[4]["labels"]["quorum_status"] = "200"
+        groups[4]["labels"] |= {"quorum_status": "200", "quorum_histogram": "true"}
         for name in "abc":
             (directory / f"{name}.yml").write_text(f"modules: {{port: {{prober: tcp, timeout: {2 if name == 'c' else 1}s}}}}")
             window = {"reason": f"patching {name == 'c'}", "labels": {"rack": "up"}, "time_intervals": [{"months": [LATER.strftime("%m")]}]}
@@ -141,6 +144,7 @@ class Cluster:
             if name == "a":
                 flags += [f"--web.public-listen-address={self.web['public']}", "--web.public-name=Shops", "--web.public-logo=logo.svg"]
                 flags += ["--web.public-link=https://shop.example/", "--web.public-degraded", "--setup.version=0.3.0"]
+                flags += ["--web.public-latency"]
             self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
 
     def administer(self) -> None:
