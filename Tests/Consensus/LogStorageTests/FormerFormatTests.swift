@@ -285,6 +285,22 @@ import Zlib
         #expect(view.targetSet.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
     }
 
+    /// Of format 8. Release 2.1.0 wrote it, and `SavedStateTests` has its backup.
+    @Test func aStoreOpensWithARequestAndALookup() throws {
+        let view: ClusterHealthView = try lastView(in: "store-2.1.0.gz.txt")
+        let down: [String] = OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }
+        #expect(down.sorted() == ["dead", "http://127.0.0.1:8021/v3/xxxxx#1b62", "shop.example#MX#127.0.0.1:8053"])
+        let posted: Target = try #require(view.targetSet.targets.first { $0.name == "posted" })
+        #expect(posted.labels.map(\.value) == ["Authorization: Bearer frozen\nAccept: text/plain", "POST", "one\ntwo"])
+        #expect(view.targetSet.targets.first(where: \.isDNSLookup)?.label("quorum_dns_answer") == "10 mail.shop.example")
+        #expect(view.targetSet.targets.first { $0.name == "timed" }?.label("quorum_histogram") == "100ms,1s")
+        #expect(view.targetSet.requiredLevel == FeatureLevel.requests)
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+        #expect(view.targetSet.targetsInMaintenance(at: try #require(view.clusterTime)).count == 1)
+        #expect(view.targetSet.schedule.plans.map(\.reason) == ["move"])
+        #expect(view.targetSet.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -112,6 +112,15 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.summary == "started, with version 2.0.0" })
     }
 
+    /// Release 2.1.0 wrote it.
+    @Test func `a released record opens with a lookup and a masked path`() throws {
+        let events: [RecordedEvent] = try events(of: "2.1.0", at: 1_799_495_667_000)
+        let down: [String] = events.filter { $0.kind == .down }.flatMap(\.subjects)
+        #expect(down.sorted() == ["dead", "http://127.0.0.1:8021/v3/xxxxx#1b62", "returned", "shop.example#MX#127.0.0.1:8053"])
+        #expect(events.contains { $0.kind == .up && $0.subjects == ["returned"] })
+        #expect(events.contains { $0.summary == "started, with version 2.1.0" })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
