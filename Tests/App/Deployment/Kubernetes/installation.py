@@ -175,7 +175,12 @@ class Installation:
         return identities.pop()
 
     def wait_until_whole(self, targets, replicas=3):
-        return eventually(lambda: self.check_whole(targets, replicas), seconds=400, pause=2)
+        def check():
+            identity = self.check_whole(targets, replicas)
+            # Two followers may find each other's names late, and until then no member can be removed.
+            assert all(peer["link_up"] for number in range(replicas) for peer in self.status(number)["peers"])
+            return identity
+        return eventually(check, seconds=400, pause=2)
 
     def wait_without_leader(self, number):
         def check():
