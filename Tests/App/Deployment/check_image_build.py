@@ -36,13 +36,16 @@ def builder(swift_root, stack, lan, source):
         (more / "usr/local/bin/swift").write_text(WITHOUT_OPTIMISER)
         (more / "usr/local/bin/swift").chmod(0o755)
     os.mkfifo(lan.share / "swift.tar")
-    parts = ["-C", swift_root, ".", "-C", more, "usr/local/bin", "-C", toolchain.parent,
+    # The toolchain is usually called usr, so only a leading dot keeps the other paths from being renamed.
+    added = [f"./{path.relative_to(more)}" for path in more.glob("usr/local/bin/*")]
+    parts = ["-C", swift_root, ".", "-C", more, *added, "-C", toolchain.parent,
              f"--transform=s,^{toolchain.name}/,toolchain/usr/,S", "--exclude=*lldb*", "--exclude=*sourcekit*",
              *(f"{toolchain.name}/{part}" for part in ["bin", "include", "lib", "share"])]
     with subprocess.Popen(["tar", "-cf", lan.share / "swift.tar", *parts]) as tar:
         host.sh(f"docker import --change 'ENV PATH=/usr/local/bin:/toolchain/usr/bin:/usr/sbin:/usr/bin' - {BASE_IMAGE} </share/swift.tar",
                 seconds=BUILD_SECONDS)
     assert tar.returncode == 0
+    assert host.sh(f"docker run --rm {BASE_IMAGE} sh -c 'command -v swift'").startswith("/usr/local/" if added else "/toolchain/")
     return host
 
 
