@@ -45,7 +45,6 @@ final class DNSConversation {
     func start() {
         if asksOwnResolver {
             run.onTimeout = { [self] in
-                run.retry = nil
                 if hasResponse { giveUp("did not respond in time") } else { blameZoneOrResolver() }
             }
         }
@@ -76,13 +75,11 @@ final class DNSConversation {
     }
 
     private func sendOverTCP(to position: Int) {
-        run.retry = { [self] _ in
-            drop(position, "cannot be reached over TCP")
-            return true
-        }
-        exchangeOverTCP(with: position) { [self] bytes in
-            if !hasResponse { received(bytes, from: position) }
-        }
+        exchangeOverTCP(
+            with: position, lost: { [self] in drop(position, "cannot be reached over TCP") },
+            then: { [self] bytes in
+                if !hasResponse { received(bytes, from: position) }
+            })
     }
 
     private func received(_ bytes: [UInt8], from position: Int) {
@@ -95,27 +92,26 @@ final class DNSConversation {
 
     private func fetchOverTCP(from position: Int) {
         hasResponse = true
-        if asksOwnResolver {
-            run.retry = { [self] _ in
-                giveUp("does not send a large response over TCP")
-                return true
-            }
-        }
-        exchangeOverTCP(with: position) { [self] bytes in
+        var lost: (() -> Void)?
+        if asksOwnResolver { lost = { [self] in giveUp("does not send a large response over TCP") } }
+        exchangeOverTCP(with: position, lost: lost) { [self] bytes in
             guard let response = DNSMessage(bytes) else { return failAsMalformed() }
             if asksOwnResolver, !Self.isConclusive(response) { giveUp("fails over TCP") } else { finish(response) }
         }
     }
 
-    private func exchangeOverTCP(with position: Int, then: @escaping ([UInt8]) -> Void) {
-        run.connect(to: [servers[position].address], port: servers[position].port) { [self] connection in
-            run.exchange(query: query.message(id: .random(in: .min ... .max)), over: connection, then: then)
-        }
+    /// - Parameter lost: runs if this connection fails, while those to other servers go on. Without it, the run fails.
+    private func exchangeOverTCP(with position: Int, lost: (() -> Void)?, then: @escaping ([UInt8]) -> Void) {
+        run.connect(
+            to: [servers[position].address], port: servers[position].port,
+            then: { [self] connection in
+                if let lost { connection.onLoss = { _ in lost() } }
+                run.exchange(query: query.message(id: .random(in: .min ... .max)), over: connection, then: then)
+            }, unreachable: lost)
     }
 
     private func finish(_ response: DNSMessage) {
         hasResponse = true
-        run.retry = nil
         run.closeSockets()
         if let own, Self.isConclusive(response) { run.resolver.noteResponse(to: own) }
         completion(response)

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import time
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
@@ -27,8 +28,22 @@ def server(stack, network, tmp_path_factory):
 def servers_without_udp(stack, network):
     def works(query):
         return [query.response(record(A, bytes([192, 0, 2, 1]))) if query.name == "shop.example" else query.response(code=NXDOMAIN)]
-    addresses = {"works": "127.0.0.5", "silent": "127.0.0.6", "failing": "127.0.0.7", "dead": "127.0.0.8"}
-    for name, respond in {"works": works, "silent": lambda _: [], "failing": lambda query: [query.response(code=SERVFAIL)]}.items():
+
+    def slow(query):
+        time.sleep(2)
+        return works(query)
+
+    def closing(_):
+        time.sleep(1.5)
+        raise ConnectionError
+
+    def confused(query):
+        response = works(query)[0]
+        return [bytes([response[0] ^ 1]) + response[1:]]
+    scripts = {"works": works, "silent": lambda _: [], "failing": lambda query: [query.response(code=SERVFAIL)], "slow": slow,
+               "closing": closing, "confused": confused}
+    addresses = {name: f"127.0.0.{number}" for number, name in enumerate([*scripts, "dead"], 5)}
+    for name, respond in scripts.items():
         start_name_server(stack, lambda query, respond=respond: respond(query) if query.over_tcp else [], addresses[name])
     return addresses
 
@@ -113,6 +128,8 @@ def test_a_resolver_with_only_its_cache_is_down_only_if_it_is_named(binary, netw
     (["works"], "shop.example", "\nup"), (["dead", "silent", "failing", "works"], "shop.example", "\nup"),
     (["works"], "gone.example", "down: rcode NXDOMAIN"), (["dead"], "shop.example", "the DNS resolver cannot be reached over TCP"),
     (["failing", "dead"], "shop.example", "the DNS resolver responded with SERVFAIL"),
+    (["closing", "slow"], "shop.example", "\nup"), (["slow", "dead"], "shop.example", "\nup"),
+    (["confused", "works"], "shop.example", "\nup"), (["confused", "closing"], "shop.example", "cannot be reached over TCP"),
 ], ids=str)
 def test_the_nodes_resolver_is_asked_over_tcp_if_its_options_say_so(binary, network, servers_without_udp, servers, name, words):
     lines = [f"nameserver {servers_without_udp[server]}\n" for server in servers]

@@ -14,13 +14,15 @@ public enum ConnectionEnding: Sendable {
 
 extension ProbeRun {
     /// Opens a TCP connection to the first of the addresses that accepts.
+    ///
+    /// - Parameter unreachable: if set, this runs when no address accepts, and the run goes on.
     public func connect(
         to addresses: [NetworkAddress], port: UInt16, source: NetworkAddress? = nil, ending: ConnectionEnding = .usual,
-        then: @escaping (ProbeConnection) -> Void
+        then: @escaping (ProbeConnection) -> Void, unreachable: (() -> Void)? = nil
     ) {
         begin("connect")
         dialled = speaksToProxy ? nil : addresses.first
-        Dialer(run: self, addresses: addresses, port: port, source: source, ending: ending, then: then).dialNext()
+        Dialer(run: self, addresses: addresses, port: port, source: source, ending: ending, then: then, unreachable: unreachable).dialNext()
     }
 
     /// Checks that one of the addresses listens on a port, without completing a connection.
@@ -41,6 +43,7 @@ final class Dialer {
     private let source: NetworkAddress?
     private let ending: ConnectionEnding
     private let then: (ProbeConnection) -> Void
+    private let unreachable: (() -> Void)?
     private var attempts: [ProbeSocket] = []
     private var failure: (error: SocketError, address: NetworkAddress?)?
 
@@ -53,7 +56,7 @@ final class Dialer {
 
     init(
         run: ProbeRun, addresses: [NetworkAddress], port: UInt16, source: NetworkAddress?, ending: ConnectionEnding,
-        then: @escaping (ProbeConnection) -> Void
+        then: @escaping (ProbeConnection) -> Void, unreachable: (() -> Void)?
     ) {
         self.run = run
         waiting = addresses[...]
@@ -61,6 +64,7 @@ final class Dialer {
         self.source = source
         self.ending = ending
         self.then = then
+        self.unreachable = unreachable
     }
 
     func dialNext() {
@@ -113,6 +117,7 @@ final class Dialer {
         if case .prober = error { return run.fail(error, at: address) }
         let first = failure ?? (error, address)
         failure = first
-        if waiting.isEmpty, !attempts.contains(where: \.isOpen) { run.fail(first.error, at: first.address) } else { dialNext() }
+        guard waiting.isEmpty, !attempts.contains(where: \.isOpen) else { return dialNext() }
+        if let unreachable { unreachable() } else { run.fail(first.error, at: first.address) }
     }
 }
