@@ -95,7 +95,7 @@ final class DNSConversation {
         var lost: (() -> Void)?
         if asksOwnResolver { lost = { [self] in giveUp("does not send a large response over TCP") } }
         exchangeOverTCP(with: position, lost: lost) { [self] bytes in
-            guard let response = DNSMessage(bytes) else { return failAsMalformed() }
+            guard let response = DNSMessage(bytes) else { return asksOwnResolver ? giveUp("sends no valid DNS") : failAsMalformed() }
             if asksOwnResolver, !Self.isConclusive(response) { giveUp("fails over TCP") } else { finish(response) }
         }
     }

@@ -138,6 +138,17 @@ def test_the_nodes_resolver_is_asked_over_tcp_if_its_options_say_so(binary, netw
     assert words in output and ("down" in output) == ("down" in words), output
 
 
+def test_a_broken_large_response_is_down_only_if_its_server_is_named(binary, network, cleanup):
+    def respond(query):
+        response = query.response(record(A, bytes([192, 0, 2, 1])))
+        return [response[:-2] if query.over_tcp else response[:2] + bytes([response[2] | 2]) + response[3:]]
+    start_name_server(cleanup, respond, "127.0.0.30")
+    (network.directory / "resolv.conf").write_text("nameserver 127.0.0.30\n")
+    output = probe(binary, network, "shop.example")[1]
+    assert "the DNS resolver" in output and "down" not in output, output
+    assert "the response is not valid DNS" in probe(binary, network, "shop.example", server="127.0.0.30")[1]
+
+
 def test_a_deleted_mx_record_pages(network, cleanup, tmp_path, start_cluster):
     names = [f"host{number}.example" for number in range(50)]
     others = [*ADDRESSES, *(f"--host-record={name},192.0.2.9" for name in names)]
