@@ -196,6 +196,21 @@ import Testing
         #expect(site.active == "abcex")
     }
 
+    @Test func `a node that was stopped knows its own additions although its edit has changed an address`() throws {
+        func list(_ text: String) -> TargetList {
+            TargetList([TargetSetFixture.target("a", rack: "r", address: "moved:80")] + Deployment.list(text).targets)
+        }
+        var site = try Deployment()
+        site.machines[2].file = FileReading(list("bcd"))
+        try site.send(try #require(site.decide(2) as ListEdit?))
+        try site.stop(2)
+        site.cluster.put(list("bcdx"), from: "m1")
+        try site.write(FileReading(list("bc")), to: [2])
+        try site.start(2)
+        try site.write(FileReading(list("bce")), to: [0, 1, 2])
+        #expect(site.active == "abcex")
+    }
+
     @Test func `a deployment that restarts all nodes at once takes effect after a hotfix`() throws {
         var site = try Deployment()
         try site.apply("abcx")

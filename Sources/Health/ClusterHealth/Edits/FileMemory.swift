@@ -114,7 +114,7 @@ public struct FileMemory: Codable, Equatable, Sendable {
             return Decision(edit: nil, held: ListDifference(TargetPair.differing(active: active.targets, written: reading.list.targets)))
         }
         // The node may be stopped before it sees the edit take effect.
-        plan.content.lastTarget = targetSet.lastID.rawValue &+ UInt32(plan.list.targets.count { !active.contains($0.name) })
+        plan.content.lastTarget = targetSet.lastID.rawValue &+ UInt32(targetSet.newRows(for: plan.list))
         proposals.removeAll { $0.file == present.list }
         proposals = proposals.suffix(Self.maximumProposals - 1) + [Proposal(file: present.list, content: plan.content)]
         return Decision(edit: edit, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
@@ -224,6 +224,12 @@ extension TargetSet {
             left[group] -= 1
             return true
         }.map { added[$0].name }
+    }
+
+    /// How many IDs the leader hands out when `list` becomes active.
+    fileprivate func newRows(for list: TargetList) -> Int {
+        list.targets.count
+            - targets.count { own in list.targets.position(of: own.name, by: \.name).map { list.targets[$0].keepsRow(as: own) } == true }
     }
 
     /// How many targets there are, including the imported ones, once `list` is active.

@@ -78,6 +78,9 @@ public struct Target: Equatable, Sendable {
         address == other.address && probe == other.probe && module == other.module && hostname == other.hostname
     }
 
+    /// Whether an edit from one target to the other keeps the row with its ID, if the name stays.
+    func keepsRow(as other: Target) -> Bool { hasSameProbe(as: other) && variant == other.variant }
+
     /// Whether the target uses only the fields that `FeatureLevel.targets` knows.
     var isOfFirstLevel: Bool {
         module.isEmpty && hostname.isEmpty && source.isEmpty && intervalMilliseconds == 0 && timeoutMilliseconds == 0

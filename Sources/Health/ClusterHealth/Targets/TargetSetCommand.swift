@@ -193,7 +193,7 @@ extension TargetSet {
             }
             let former = targets[known[next]]
             let row = rows[known[next]]
-            isWanted[known[next]] = former.hasSameProbe(as: target) && former.variant == target.variant
+            isWanted[known[next]] = former.keepsRow(as: target)
             if !isWanted[known[next]] {
                 change.added.append(target)
             } else if max(requiredLevel, wanted.requiredLevel) >= FeatureLevel.modules {
