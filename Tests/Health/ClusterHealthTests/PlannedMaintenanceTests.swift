@@ -52,6 +52,56 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         #expect(leader.reasons == ["db": "planned"])
     }
 
+    /// The first module has the plain name.
+    private func entries(modules: [String], hosts: [String] = ["db"]) -> TargetSetCommand {
+        let targets = hosts.flatMap { host in
+            modules.enumerated().map { index, module in
+                var target = Target(name: index == 0 ? host : "\(host)#\(module)", address: "\(host):22")
+                target.module = module
+                return target
+            }
+        }
+        return .apply(TargetList(targets), at: "a")
+    }
+
+    @Test(arguments: [false, true], [false, true]) mutating func eachModuleKeepsItsMaintenanceWhenAnotherEntryComesFirst(
+        isSwap: Bool, isPlanned: Bool
+    ) throws {
+        let hosts = ["db"] + (1..<50).map { "db\($0)" }
+        try leader.take(entries(modules: ["ssh", "ping"], hosts: hosts))
+        if isPlanned { try leader.take(.plan(plan(.target("db"), 0..<300, "by hand"))) } else { try leader.maintain("db", until: 300) }
+        try leader.maintain("db7#ping", until: 300)
+        try leader.take(.plan(plan(.target("db#ping"), 500..<600)))
+        try leader.take(.plan(plan(.target("db9"), 500..<600)))
+        try leader.take(entries(modules: isSwap ? ["ping", "ssh"] : ["ping"], hosts: hosts))
+        #expect(leader.reasons == (isSwap ? ["db#ssh": "by hand", "db7": "by hand"] : ["db7": "by hand"]))
+        leader.reach(550)
+        #expect(leader.reasons == (isSwap ? ["db": "planned", "db9#ssh": "planned"] : ["db": "planned"]))
+    }
+
+    @Test mutating func aDeletedEntryLeavesItsMaintenanceToNoOtherTeam() throws {
+        func entry(_ name: String, _ module: String, _ team: String) -> Target {
+            var target = Target(name: name, address: "db:22", labels: [Target.Label(name: "team", value: team)])
+            target.module = module
+            return target
+        }
+        let before = [entry("db", "ssh", "lab"), entry("db#ping", "ping", "lab"), entry("db#shop", "ssh", "shop")]
+        try leader.take(.apply(TargetList(before), at: "a"))
+        try leader.maintain("db", until: 300)
+        try leader.take(.apply(TargetList([entry("db", "ping", "lab"), entry("db#ssh", "ssh", "shop")]), at: "a"))
+        #expect(leader.reasons == [:])
+    }
+
+    @Test mutating func aTargetKeepsItsMaintenanceWhenOnlyItsModuleChanges() throws {
+        try leader.take(entries(modules: ["ssh", "ping"]))
+        try leader.maintain("db", until: 300)
+        try leader.take(.plan(plan(.target("db"), 500..<600)))
+        try leader.take(entries(modules: ["banner"]))
+        #expect(leader.reasons == ["db": "by hand"])
+        leader.reach(550)
+        #expect(leader.reasons == ["db": "planned"])
+    }
+
     @Test mutating func offPlannedEndsNothing() throws {
         for seconds in [0..<100, 500..<600] as [Range<Int64>] { try leader.take(.plan(plan(.target("a"), seconds))) }
         try leader.take(.end(.target("a"), onlyPlans: true))

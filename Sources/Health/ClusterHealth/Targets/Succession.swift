@@ -106,16 +106,18 @@ extension TargetSet {
 
 extension ClusterHealthView {
     /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
-    /// In a `Takeover`, each team's entry keeps its own.
+    /// In a `Takeover`, each entry keeps its own.
     ///
     /// The leader writes the inherited maintenance into the log entry, because replicas do not derive it.
     public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let takeovers: [Takeover] = targetSet.takeovers(in: change)
         let movedUp: [TargetID] = takeovers.map { targetSet.rows[$0.further].id }.sorted()
-        let displaced: [(name: String, position: Int)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
-            .sorted { $0.name < $1.name }
-        for takeover in takeovers {
+        // The names that entries have after the takeovers, each with the entry's former position.
+        var moved: [(name: String, position: Int)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
+        moved += takeovers.map { (targetSet.targets[$0.plain].name, $0.further) }
+        moved.sort { $0.name < $1.name }
+        for takeover in takeovers where takeover.keepsRow {
             let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[takeover.further].id, at: time)
             guard own != targetSet.maintenance(of: targetSet.rows[takeover.plain].id, at: time) else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: targetSet.rows[takeover.plain].id, maintenance: own))
@@ -144,7 +146,7 @@ extension ClusterHealthView {
         }
         change.maintained.sort { $0.target < $1.target }
         for ((position, id), usual) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
-            let formerEntry: Int? = displaced.position(of: change.added[position].name, by: \.name).map { displaced[$0].position }
+            let formerEntry: Int? = moved.position(of: change.added[position].name, by: \.name).map { moved[$0].position }
             let twin: Int? = formerEntry ?? usual
             if let twin, formerEntry == nil { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
             let former: Membership.Maintenance? =
@@ -153,7 +155,9 @@ extension ClusterHealthView {
                 } else {
                     uptime?.targets.maintenance(ofDeparted: change.added[position].name)
                 }
-            guard let maintenance = former, maintenance.holds(at: time) else { continue }
+            let maintenance: Membership.Maintenance? = former?.holds(at: time) == true ? former : nil
+            // Without an item, replicas give the target the maintenance of its removed namesake.
+            guard maintenance != nil || formerEntry != nil else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
         let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(takeovers, in: targetSet).following(

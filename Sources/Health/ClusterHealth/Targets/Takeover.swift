@@ -6,8 +6,8 @@ extension Target {
     public var ownerSuffix: String { ["team", "severity"].compactMap(label).map { "#" + $0 }.joined() }
 }
 
-/// The first entry of an address has the plain name. So if an edit deletes that entry or moves it down, another team's entry takes the name
-/// over. Each team must then keep its own maintenance and plans.
+/// The first entry of an address has the plain name. So if an edit deletes that entry or moves it down, the entry of another team, module
+/// or method takes the name over. Each entry must then keep its own maintenance and plans.
 ///
 ///     before                          after a swap
 ///     db1               team: lab     db1#lab
@@ -16,29 +16,54 @@ struct Takeover {
     /// The positions before the change: of the target with the plain name, and of the further target whose entry gets that name.
     let plain: Int
     let further: Int
-    /// The name that the former owner's entry has if it is still listed. Nil if that entry has neither label.
+    /// The name that the first entry has if it is still listed. Nil if it can have none.
     let displacedName: String?
+    /// Whether the plain name keeps its row. With another probe, it is among the added targets.
+    let keepsRow: Bool
 }
 
 extension TargetSet {
     func takeovers(in change: TargetSetChange) -> [Takeover] {
+        let leaving: [Int] = change.removed.compactMap(position(of:)).sorted { targets[$0].name < targets[$1].name }
+        return leaving.isEmpty ? [] : takeoversByOwners(in: change, leaving: leaving) + takeoversByProbes(in: change, leaving: leaving)
+    }
+
+    private func takeoversByOwners(in change: TargetSetChange, leaving: [Int]) -> [Takeover] {
         let labelled: [(id: TargetID, labels: [Target.Label])] =
             change.updated.map { ($0.id, $0.target.labels) } + change.relabelled.map { ($0.target, $0.labels) }
-        guard !labelled.isEmpty, !change.removed.isEmpty else { return [] }
-        let leaving: [Int] = change.removed.compactMap(position(of:)).sorted { targets[$0].name < targets[$1].name }
         return labelled.compactMap { id, labels in
             guard let plain = position(of: id) else { return nil }
             let former: Target = targets[plain]
             let name: String = former.name + Target(name: former.name, address: former.address, labels: labels).ownerSuffix
             guard let index = leaving.position(of: name, by: { targets[$0].name }) else { return nil }
-            return Takeover(
-                plain: plain, further: leaving[index], displacedName: former.ownerSuffix.isEmpty ? nil : former.name + former.ownerSuffix)
+            let displacedName: String? = former.ownerSuffix.isEmpty ? nil : former.name + former.ownerSuffix
+            return Takeover(plain: plain, further: leaving[index], displacedName: displacedName, keepsRow: true)
+        }
+    }
+
+    private func takeoversByProbes(in change: TargetSetChange, leaving: [Int]) -> [Takeover] {
+        let removed: [Target] = leaving.map { targets[$0] }
+        let added: [Target] = change.added.sorted { $0.name < $1.name }
+        return added.compactMap { new in
+            guard let plain = removed.position(of: new.name, by: \.name), let further = removed.position(ofFurther: new) else { return nil }
+            let displacedName: String? = added.position(ofFurther: removed[plain]).map { added[$0].name }
+            return Takeover(plain: leaving[plain], further: leaving[further], displacedName: displacedName, keepsRow: false)
         }
     }
 }
 
+extension [Target] {
+    /// The position of the target that has the probe and the owner of `plain`, and its name with a suffix. The targets are sorted by name.
+    fileprivate func position(ofFurther plain: Target) -> Int? {
+        let start: String = plain.name + "#"
+        return self[firstPosition { $0.name < start }...].prefix { $0.name.hasPrefix(start) }
+            .firstIndex { $0.keepsRow(as: plain) && $0.ownerSuffix == plain.ownerSuffix }
+    }
+}
+
 extension MaintenanceSchedule {
-    /// The schedule in which plans and exemptions follow the teams' entries to their new names.
+    /// The schedule in which plans and exemptions follow the entries to their new names. A deleted probe's waiting plans are
+    /// dropped, because they would cover the probe that has got its name.
     func following(_ takeovers: [Takeover], in targetSet: TargetSet) -> MaintenanceSchedule {
         let moves: [(key: UInt64, name: String?)] = takeovers.flatMap { takeover -> [(key: UInt64, name: String?)] in
             let plain: String = targetSet.targets[takeover.plain].name
@@ -53,6 +78,11 @@ extension MaintenanceSchedule {
             next.plans[position].chosen = NameKey.distinct(plan.chosen.compactMap(moved))
             guard case .target(let name) = plan.subject, let index = moves.position(of: NameKey.of(name), by: \.key) else { continue }
             next.plans[position].subject = .target(moves[index].name ?? name)
+        }
+        let deleted: [String] = takeovers.filter { !$0.keepsRow && $0.displacedName == nil }.map { targetSet.targets[$0.plain].name }
+            .sorted()
+        for (position, plan) in plans.enumerated().reversed() where plan.given == nil && !plan.isRecurring {
+            if case .target(let name) = plan.subject, deleted.position(of: name) != nil { next.plans.remove(at: position) }
         }
         next.exemptions = exemptions.compactMap { exemption in moved(exemption.name).map { Exemption(name: $0, start: exemption.start) } }
         next.exemptions.sort { $0.name < $1.name }
