@@ -13,6 +13,8 @@ final class EventTable {
     let hasLostWrites: Bool
     /// The rows that are deleted next when space is needed.
     var evicted: ArraySlice<Doomed> = []
+    /// The rows that were appended with a `RecordedEvent.bootTime`.
+    var provisional: [ProvisionalRows] = []
     private let logPath: String
 
     /// The keys of the table `marks`, in which the record stores values about itself. Do not rename a case, because its raw value is in the
@@ -106,6 +108,7 @@ final class EventTable {
                         .integer(row.event.at), .text(row.owner), .integer(Int64(bytes)), .text(event), response.map { .text($0) } ?? .null,
                         .text(row.subjects),
                     ])
+                if let bootTime = row.event.bootTime { try noteLastRow(bootTime: bootTime) }
                 for (name, former) in row.renames {
                     try database.run(
                         "INSERT INTO renames SELECT max(rowid), ?, ?, ? FROM events", [.integer(row.event.at), .text(name), .text(former)])

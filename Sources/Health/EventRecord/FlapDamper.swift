@@ -15,7 +15,7 @@ public struct FlapDamper: Sendable {
     }
 
     private struct Held {
-        let since: Int64
+        var since: Int64
         var latest: RecordedEvent
         var omitted: Int = 0
         var summaries: [String] = []
@@ -30,7 +30,18 @@ public struct FlapDamper: Sendable {
             guard omitted > 0 else { return [latest] }
             let span: String = Words.span(seconds: Double(latest.at - since) / 1_000)
             let detail: String = ": \(omitted) more in \(span) (\(summaries.sorted().joined(separator: "; ")))"
-            return [RecordedEvent(.flapping, of: latest.subjects, "too many changes to list", detail: detail, at: since), latest]
+            var summary: RecordedEvent = RecordedEvent(
+                .flapping, of: latest.subjects, "too many changes to list", detail: detail, at: since)
+            summary.bootTime = latest.bootTime
+            return [summary, latest]
+        }
+
+        mutating func correctDates(bootTime: Int64) {
+            guard let own = latest.bootTime else { return }
+            let correction: Int64 = RecordedEvent.correction(from: own, to: bootTime)
+            since = max(0, since + correction)
+            latest.at = max(0, latest.at + correction)
+            latest.bootTime = bootTime
         }
     }
 
@@ -56,6 +67,11 @@ public struct FlapDamper: Sendable {
         if limits[key, default: Self.allowance].admits(at: now) { return true }
         held[key] = Held(since: event.at, latest: event)
         return false
+    }
+
+    /// Moves the held events that have a `RecordedEvent.bootTime` to the cluster's time.
+    public mutating func correctDates(bootTime: Int64) {
+        for index in held.values.indices { held.values[index].correctDates(bootTime: bootTime) }
     }
 
     /// Returns the summaries that are due, and forgets the subjects that have calmed down.

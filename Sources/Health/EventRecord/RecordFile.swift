@@ -72,7 +72,7 @@ public struct RecordFile {
                 let limit: Int64 = maximumBytes - max(1 << 20, maximumBytes / 16)
                 if try trustsClock(now, table) { try table.expire(before: now - retentionMilliseconds) }
                 try table.shrink(toBytes: limit, now: now)
-                let gaps: [RecordedEvent] = losses.map { RecordedEvent(.gap, $0, at: rows.map(\.event.at).reduce(now, min)) }
+                let gaps: [RecordedEvent] = losses.map { Self.gap($0, before: rows, now: now) }
                 let all: [EventRow] = hasRoom && (isTimeKnown || !rows.isEmpty) ? EventRow.rows(of: gaps) + rows : []
                 for start in stride(from: 0, to: all.count, by: Self.rowsPerTransaction) {
                     let told: Int64? = toldThrough.map { Int64(clamping: $0.rawValue) }
@@ -87,6 +87,19 @@ public struct RecordFile {
             fail(error)
         }
         return problem == nil
+    }
+
+    /// Moves the events that were written with a `RecordedEvent.bootTime` to the cluster's time.
+    ///
+    /// - Parameters:
+    ///   - bootTime: when the machine booted, by the cluster's time.
+    ///   - isGuess: whether no majority of the clocks supports that time, so that a later call may move the events again.
+    public mutating func correctDates(bootTime: Int64, isGuess: Bool) {
+        do {
+            if try table?.correctDates(bootTime: bootTime) == true, !isGuess { table?.provisional = [] }
+        } catch {
+            fail(error)
+        }
     }
 
     /// - Parameters:
@@ -108,6 +121,13 @@ public struct RecordFile {
     }
 
     public mutating func close() { table = nil }
+
+    private static func gap(_ text: String, before rows: [EventRow], now: Int64) -> RecordedEvent {
+        let first: RecordedEvent? = rows.map(\.event).filter { $0.at <= now }.min { $0.at < $1.at }
+        var gap: RecordedEvent = RecordedEvent(.gap, text, at: first?.at ?? now)
+        gap.bootTime = first?.bootTime
+        return gap
+    }
 
     private mutating func open() throws {
         // Create the file with access for its owner only, because the targets' error responses in it are meant only for users of the admin

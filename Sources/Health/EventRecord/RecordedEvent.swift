@@ -28,6 +28,9 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     /// If the event is about a rename, the subject's former name, whose earlier events the subject inherits. The record stores this name in
     /// the table `renames`, and does not truncate it.
     var formerName: String?
+    /// Set if this machine's clock has dated the event, because the cluster's time was unknown. It says when the machine booted by that
+    /// clock. The cluster's time gives another date for the boot, and the difference corrects `at`.
+    public var bootTime: Int64?
 
     private enum CodingKeys: String, CodingKey { case at, kind, subjects, count, summary, detail, fields }
 
@@ -133,6 +136,9 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         }
         return all
     }
+
+    /// How far to move an event that has the `bootTime` `own`. Small differences come from reading the clocks.
+    static func correction(from own: Int64, to agreed: Int64) -> Int64 { abs(agreed - own) > 1_000 ? agreed - own : 0 }
 
     private static func cleaned(_ text: String, _ rule: Redaction.Rule) -> String {
         let masked: String = rule.masking(text)

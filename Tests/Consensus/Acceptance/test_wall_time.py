@@ -4,9 +4,6 @@
 # - Clocks agree if they are within a minute. While no majority agrees, the time simply runs on. If all nodes restart then, the cluster
 #   takes the earliest clock that is possible. Until a majority agrees, no planned maintenance begins, and a running one can end late. A
 #   single node trusts its own clock.
-#
-# The dates of events:
-# - A node that finds no leader within 30 s of its start dates its events by its own clock until it does.
 
 import json
 import subprocess
@@ -95,6 +92,33 @@ def test_one_wrong_clock_changes_nothing(start_site):
 
     site.set_clocks("abc", 9 * HOUR)
     site.cluster.wait_for({"dead": "maintenance"})
+
+
+@pytest.mark.parametrize("clocks", [[-9 * HOUR], [100 * DAY, 0], [0]], ids=["wrong", "corrected", "right"])
+def test_the_events_of_a_start_without_a_leader_get_the_clusters_time(start_site, clocks):
+    def starts_of_b():
+        events = json.loads(site.cluster.succeed("events", "--json", "--since=1h"))["events"]
+        return [datetime.fromisoformat(one["at"]).timestamp() for one in events if "started" in one["text"] and "b" in one["nodes"]]
+    site = start_site("abc")
+    for name in "ac":
+        site.cluster.kill(name)
+    began = time.time()
+    site.reboot(b=clocks[0])
+
+    def is_recorded():
+        assert "started" in site.cluster.succeed("events", "--since=1h", name="b")
+    eventually(is_recorded)
+    ended = time.time()
+    site.set_clocks("b", clocks[-1])
+    # The record has got the start by then, whatever it holds back.
+    time.sleep(32)
+    for name in "ac":
+        site.cluster.start(name)
+
+    def has_start():
+        starts = starts_of_b()
+        assert len(starts) == 2 and began - 2 <= max(starts) <= ended + 2
+    eventually(has_start, seconds=30)
 
 
 def test_clocks_that_boot_in_the_past_reveal_the_gap_and_end_a_maintenance(start_site):

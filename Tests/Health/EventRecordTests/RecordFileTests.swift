@@ -47,6 +47,46 @@ final class RecordFileTests {
         #expect(events(of: ["dü"]).isEmpty)
     }
 
+    @Test func `events of the own clock move to the cluster's time, and those of log entries stay`() {
+        func own(_ name: String, second: Int64, bootTime: Int64) -> RecordedEvent {
+            var event = RecordedEvent(.probeFailed, of: [name], "\"at\":0 ü", at: bootTime + second * 1_000)
+            event.bootTime = bootTime
+            return event
+        }
+        func seconds() -> [Int64] { events(of: ["a"]).map { ($0.at - 9 * day) / 1_000 } }
+        restart()
+        for second in 1...250 { write([own("a", second: Int64(second), bootTime: day)], now: 2 * day) }
+        write([RecordedEvent(.down, of: ["a"], "down", at: 9 * day - 7_000), own("a", second: 300, bootTime: 3 * day)], now: 4 * day)
+        file.correctDates(bootTime: 5 * day, isGuess: true)
+        file.correctDates(bootTime: 9 * day, isGuess: false)
+        file.correctDates(bootTime: 20 * day, isGuess: false)
+        // The gap before the new record is at the first second.
+        #expect(seconds().sorted() == [-7, 1] + (1...250) + [300])
+        #expect(events(of: ["a"]).count { $0.summary == "\"at\":0 ü" } == 251)
+    }
+
+    @Test func `a right clock keeps its dates while most machines have booted with an old one`() {
+        write([RecordedEvent(.node, "stopped", at: 9 * day)], now: 9 * day)
+        var start = RecordedEvent(.node, "started", at: 10 * day)
+        start.bootTime = 10 * day
+        write([start], now: 10 * day)
+        file.correctDates(bootTime: 8 * day, isGuess: false)
+        #expect(events(of: nil).map(\.at) == [10 * day, 9 * day])
+        file.correctDates(bootTime: 10 * day - 9_000, isGuess: false)
+        #expect(events(of: nil).map(\.at) == [10 * day - 9_000, 9 * day])
+    }
+
+    @Test func `the damper moves what it holds to the cluster's time`() {
+        var damper = FlapDamper()
+        for second in 0..<30 as Range<Int64> {
+            var event = RecordedEvent(.probeFailed, of: ["a"], "refused", at: second * 1_000)
+            event.bootTime = 0
+            _ = damper.admits(event, at: 0)
+        }
+        damper.correctDates(bootTime: day)
+        #expect(damper.pending.map(\.at) == [day + 20_000, day + 29_000])
+    }
+
     @Test func `mass outages and a noisy target push out only their own past`() throws {
         write((0..<10).map { RecordedEvent(.down, of: ["quiet"], "down", at: $0) })
         write((0..<40).map { RecordedEvent(.down, of: ["rack\($0)"], "down", at: 20) })

@@ -20,7 +20,7 @@ actor EventRecorder: Service {
     private var missing: MissingVoters = MissingVoters()
     private var damper: FlapDamper = FlapDamper()
     private var parents: Parents = Parents()
-    private var dates: EventDates = EventDates(startedAt: SystemClock.moment().monotonic)
+    private var dates: EventDates = EventDates()
     private var log: EventLog
 
     /// The interval at which the record's file is maintained, even without new events.
@@ -48,7 +48,7 @@ actor EventRecorder: Service {
         await cancelWhenGracefulShutdown { await self.follow() }
         collect()
         let stop: RecordedEvent = RecordedEvent(.node, "stopped", at: dates.time(at: SystemClock.moment()))
-        record(exchange(&damper, with: FlapDamper()).pending + [stop], isLast: true)
+        record(exchange(&damper, with: FlapDamper()).pending + [stop])
         log.reportOmitted()
         await disk.flush { $0.close() }
     }
@@ -56,7 +56,7 @@ actor EventRecorder: Service {
     /// Returns this node's own events that match the query, including the stored error responses of targets.
     func page(_ query: EventQuery, in targetSet: TargetSet) async -> EventPage {
         collect()
-        let held: [RecordedEvent] = dates.waitingEvents + damper.pending
+        let held: [RecordedEvent] = damper.pending
         let names: Set<String>? = query.names(in: targetSet)
         return await disk.flush { $0.page(query, names: names, listed: targetSet.targets, unwritten: held) }
             ?? EventPage(absence: disk.problem == nil ? .busy : .noRecord)
@@ -83,7 +83,8 @@ actor EventRecorder: Service {
         let content: EventInbox.Content = inbox.take()
         let now: Int64 = SystemClock.steadyMilliseconds
         let moment: Moment = SystemClock.moment()
-        dates.agreed = content.agreedTime
+        let learnsTime: Bool = exchange(&dates.agreed, with: content.agreedTime) == nil && content.agreedTime != nil
+        if learnsTime { damper.correctDates(bootTime: dates.bootTime(at: moment)) }
         var events: [RecordedEvent] = content.probes.flatMap {
             dates.dated([RecordedEvent($0.result, of: $0.target, by: $0.alternative)], at: $0.moment)
         }
@@ -103,13 +104,11 @@ actor EventRecorder: Service {
 
     private static func isVerdict(_ event: RecordedEvent) -> Bool { event.kind == .down || event.kind == .up }
 
-    private func record(_ events: [RecordedEvent], lost: Int = 0, isLast: Bool = false) {
+    private func record(_ events: [RecordedEvent], lost: Int = 0) {
         let rows: [EventRow] = EventRow.rows(of: events)
         let now: Int64 = SystemClock.steadyMilliseconds
         for row in rows where !Self.isVerdict(row.event) { log.write(row.event, at: now) }
-        let released: [RecordedEvent] = dates.release(adding: events, at: SystemClock.moment(), isLast: isLast)
-        disk.enqueue(
-            released.count == events.count ? rows : EventRow.rows(of: released), lost: lost, toldThrough: applied?.story.toldThrough)
+        disk.enqueue(rows, lost: lost, toldThrough: applied?.story.toldThrough)
     }
 }
 

@@ -77,16 +77,21 @@ final class RecordDisk: Sendable {
 
     private func work<Value: Sendable>(_ body: @Sendable (inout RecordFile) -> Value) -> Value {
         let taken: State = state.withLock { exchange(&$0, with: State(problem: $0.problem, toldThrough: $0.toldThrough)) }
-        let agreed: AgreedTime? = agreedTime()
-        let now: Int64 = SystemClock.moment().wall(by: agreed).milliseconds
-        let gap: [RecordedEvent] =
-            taken.lost == 0
-            ? [] : [RecordedEvent(.gap, "node \(member) could not record \(Words.number(taken.lost)) of its earlier events", at: now)]
+        let dates: EventDates = EventDates(agreed: agreedTime())
+        let moment: Moment = SystemClock.moment()
+        let loss: String = "node \(member) could not record \(Words.number(taken.lost)) of its earlier events"
+        let gap: [RecordedEvent] = taken.lost == 0 ? [] : dates.dated([RecordedEvent(.gap, loss, at: moment.wall.milliseconds)], at: moment)
+        func correctDates(in file: inout RecordFile) {
+            if let agreed = dates.agreed { file.correctDates(bootTime: dates.bootTime(at: moment), isGuess: agreed.isGuess) }
+        }
         let (isWritten, value, problem): (Bool, Value, String?) = file.withLock { file in
-            (
-                file.write(taken.rows + EventRow.rows(of: gap), toldThrough: taken.toldThrough, now: now, isTimeKnown: agreed != nil),
-                body(&file), file.problem
-            )
+            // Writing also deletes the events that seem too old.
+            correctDates(in: &file)
+            let rows: [EventRow] = taken.rows + EventRow.rows(of: gap)
+            let isWritten: Bool = file.write(
+                rows, toldThrough: taken.toldThrough, now: dates.time(at: moment), isTimeKnown: dates.agreed != nil)
+            correctDates(in: &file)
+            return (isWritten, body(&file), file.problem)
         }
         state.withLock { state in
             state.problem = problem
