@@ -75,6 +75,8 @@ class Upgrade:
         version = self.a.sh("dpkg-deb --field /mnt/*.deb Version").strip()
         for name in "abc":
             assert self.site.machines[name].sh("dpkg-query --show --showformat='${Version}' quorum-exporter") == version
+            metrics = fetch(f"http://{self.site.hosts[name].address}:10310/metrics")
+            assert version.startswith(re.search(r'(?m)^quorum_build_info.*[{,]version="([^"]+)"', metrics)[1])
             assert self.kept(name) == self.before
         assert "All 3 members are up" in self.a.sh("quorum-exporter status")
         assert self.document("a", "status").get("findings", []) == []
