@@ -28,6 +28,7 @@ patches:
 
 configMapGenerator:
   - name: quorum-exporter
+    # A new clone has no blackbox.yml, so that it cannot replace your modules by accident. Copy your own, or at first blackbox.example.yml.
     files: [blackbox.yml, targets.yml]
     options:
       # The nodes reload both files, so a change needs no new pods.

@@ -5,6 +5,8 @@
 #   `kustomization.yaml`. No pod then starts while the registry is away.
 
 import json
+import shutil
+import subprocess
 
 import pytest
 from containers import GATEWAY, run
@@ -78,7 +80,9 @@ def kubelet(stack, network):
         plane.serve_exec(name, verdict("quorum_holds"))
         volume = {"capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": f"/{name}"}}
         plane.create("PersistentVolume", name, spec=volume)
-    plane.kubectl("apply", "-f-", input=run("kustomize", "build", ROOT / "packaging/kubernetes").replace("- serve\n", "- --wrong\n"))
+    manifests = shutil.copytree(ROOT / "packaging/kubernetes", network.directory / "manifests")
+    shutil.copy(manifests / "blackbox.example.yml", manifests / "blackbox.yml")
+    plane.kubectl("apply", "-f-", input=run("kustomize", "build", manifests).replace("- serve\n", "- --wrong\n"))
     kubelet = Kubelet(plane)
     kubelet.wait_for_pods()
     kubelet.step()
@@ -133,3 +137,8 @@ def test_updates_with_wrong_flags_and_each_verdict_of_a_node(kubelet, capfd):
     a_ready_pod_stays_without_permission(kubelet)
     a_lost_quorum_too_few_voters_and_a_pod_that_is_no_member_hold_up_nothing(kubelet)
     a_user_who_may_not_exec_relies_on_the_budget(kubelet)
+
+
+def test_a_new_clone_cannot_replace_the_modules_of_a_running_cluster():
+    result = subprocess.run(["kustomize", "build", ROOT / "packaging/kubernetes"], capture_output=True, text=True)
+    assert (result.returncode, result.stdout) == (1, "") and "blackbox.yml: no such file" in result.stderr

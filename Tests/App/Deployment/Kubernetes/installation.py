@@ -100,6 +100,7 @@ class Installation:
     def __init__(self, kubernetes, directory, program):
         self.kubernetes, self.directory, self.get = kubernetes, directory, kubernetes.get
         self.manifests = shutil.copytree(ROOT / "packaging/kubernetes", directory / "packaging/kubernetes")
+        shutil.copy(self.manifests / "blackbox.example.yml", self.manifests / "blackbox.yml")
         (directory / "bin").mkdir()
         (directory / "bin/quorum-exporter").symlink_to(program)
         if bash := os.environ.get("SCRIPT_BASH"):

@@ -1,4 +1,4 @@
-# Probe modules, in blackbox_exporter's format.
+# Probe modules, in blackbox_exporter's format. For a first installation, copy this file to blackbox.yml.
 modules:
   http_2xx:
     prober: http
