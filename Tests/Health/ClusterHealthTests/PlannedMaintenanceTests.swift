@@ -79,6 +79,24 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         #expect(leader.reasons == (isSwap ? ["db": "planned", "db9#ssh": "planned"] : ["db": "planned"]))
     }
 
+    @Test(arguments: [false, true]) mutating func anEntryKeepsItsPlansWhenANewOneComesFirst(isOfTeam: Bool) throws {
+        func entries(_ words: [String]) -> TargetSetCommand {
+            guard isOfTeam else { return self.entries(modules: words) }
+            let targets = words.enumerated().map { index, team in
+                Target(name: index == 0 ? "db" : "db#\(team)", address: "db:22", labels: [Target.Label(name: "team", value: team)])
+            }
+            return .apply(TargetList(targets), at: "a")
+        }
+        let (before, after) = (entries(["old"]), entries(["new", "old"]))
+        try leader.take(before)
+        try leader.maintain("db", until: 300)
+        try leader.take(.plan(plan(.target("db"), 500..<600)))
+        try leader.take(after)
+        #expect(leader.reasons == (isOfTeam ? ["db": "by hand", "db#old": "by hand"] : ["db#old": "by hand"]))
+        leader.reach(550)
+        #expect(leader.reasons == ["db#old": "planned"])
+    }
+
     @Test mutating func aDeletedEntryLeavesItsMaintenanceToNoOtherTeam() throws {
         func entry(_ name: String, _ module: String, _ team: String) -> Target {
             var target = Target(name: name, address: "db:22", labels: [Target.Label(name: "team", value: team)])

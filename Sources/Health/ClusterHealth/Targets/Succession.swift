@@ -112,13 +112,15 @@ extension ClusterHealthView {
     public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let takeovers: [Takeover] = targetSet.takeovers(in: change)
-        let movedUp: [TargetID] = takeovers.map { targetSet.rows[$0.further].id }.sorted()
-        // The names that entries have after the takeovers, each with the entry's former position.
-        var moved: [(name: String, position: Int)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
+        let movedUp: [TargetID] = takeovers.compactMap(\.further).map { targetSet.rows[$0].id }.sorted()
+        // The names that entries have after the takeovers, each with the entry's former position, unless it is new.
+        var moved: [(name: String, position: Int?)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
         moved += takeovers.map { (targetSet.targets[$0.plain].name, $0.further) }
         moved.sort { $0.name < $1.name }
         for takeover in takeovers where takeover.keepsRow {
-            let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[takeover.further].id, at: time)
+            // A new entry with the same probe is a twin, so it keeps the row's maintenance.
+            guard let further = takeover.further else { continue }
+            let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[further].id, at: time)
             guard own != targetSet.maintenance(of: targetSet.rows[takeover.plain].id, at: time) else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: targetSet.rows[takeover.plain].id, maintenance: own))
         }
@@ -146,8 +148,8 @@ extension ClusterHealthView {
         }
         change.maintained.sort { $0.target < $1.target }
         for ((position, id), usual) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
-            let formerEntry: Int? = moved.position(of: change.added[position].name, by: \.name).map { moved[$0].position }
-            let twin: Int? = formerEntry ?? usual
+            let formerEntry: Int? = moved.position(of: change.added[position].name, by: \.name)
+            let twin: Int? = if let formerEntry { moved[formerEntry].position } else { usual }
             if let twin, formerEntry == nil { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
             let former: Membership.Maintenance? =
                 if let twin {

@@ -13,9 +13,10 @@ extension Target {
 ///     db1               team: lab     db1#lab
 ///     db1#shop          team: shop    db1
 struct Takeover {
-    /// The positions before the change: of the target with the plain name, and of the further target whose entry gets that name.
+    /// The positions before the change: of the target with the plain name, and of the further target whose entry gets that name. The latter
+    /// is nil if that entry is new.
     let plain: Int
-    let further: Int
+    let further: Int?
     /// The name that the first entry has if it is still listed. Nil if it can have none.
     let displacedName: String?
     /// Whether the plain name keeps its row. With another probe, it is among the added targets.
@@ -24,30 +25,34 @@ struct Takeover {
 
 extension TargetSet {
     func takeovers(in change: TargetSetChange) -> [Takeover] {
+        guard !change.removed.isEmpty || !change.added.isEmpty else { return [] }
         let leaving: [Int] = change.removed.compactMap(position(of:)).sorted { targets[$0].name < targets[$1].name }
-        return leaving.isEmpty ? [] : takeoversByOwners(in: change, leaving: leaving) + takeoversByProbes(in: change, leaving: leaving)
+        let added: [Target] = change.added.sorted { $0.name < $1.name }
+        return takeoversByOwners(in: change, leaving: leaving, added: added) + takeoversByProbes(leaving: leaving, added: added)
     }
 
-    private func takeoversByOwners(in change: TargetSetChange, leaving: [Int]) -> [Takeover] {
+    private func takeoversByOwners(in change: TargetSetChange, leaving: [Int], added: [Target]) -> [Takeover] {
         let labelled: [(id: TargetID, labels: [Target.Label])] =
             change.updated.map { ($0.id, $0.target.labels) } + change.relabelled.map { ($0.target, $0.labels) }
         return labelled.compactMap { id, labels in
             guard let plain = position(of: id) else { return nil }
             let former: Target = targets[plain]
             let name: String = former.name + Target(name: former.name, address: former.address, labels: labels).ownerSuffix
-            guard let index = leaving.position(of: name, by: { targets[$0].name }) else { return nil }
+            let further: Int? = leaving.position(of: name, by: { targets[$0].name }).map { leaving[$0] }
             let displacedName: String? = former.ownerSuffix.isEmpty ? nil : former.name + former.ownerSuffix
-            return Takeover(plain: plain, further: leaving[index], displacedName: displacedName, keepsRow: true)
+            guard further != nil || displacedName.flatMap({ added.position(of: $0, by: \.name) }) != nil else { return nil }
+            return Takeover(plain: plain, further: further, displacedName: displacedName, keepsRow: true)
         }
     }
 
-    private func takeoversByProbes(in change: TargetSetChange, leaving: [Int]) -> [Takeover] {
+    private func takeoversByProbes(leaving: [Int], added: [Target]) -> [Takeover] {
         let removed: [Target] = leaving.map { targets[$0] }
-        let added: [Target] = change.added.sorted { $0.name < $1.name }
         return added.compactMap { new in
-            guard let plain = removed.position(of: new.name, by: \.name), let further = removed.position(ofFurther: new) else { return nil }
+            guard let plain = removed.position(of: new.name, by: \.name) else { return nil }
+            let further: Int? = removed.position(ofFurther: new).map { leaving[$0] }
             let displacedName: String? = added.position(ofFurther: removed[plain]).map { added[$0].name }
-            return Takeover(plain: leaving[plain], further: leaving[further], displacedName: displacedName, keepsRow: false)
+            guard further != nil || displacedName != nil else { return nil }
+            return Takeover(plain: leaving[plain], further: further, displacedName: displacedName, keepsRow: false)
         }
     }
 }
@@ -67,7 +72,8 @@ extension MaintenanceSchedule {
     func following(_ takeovers: [Takeover], in targetSet: TargetSet) -> MaintenanceSchedule {
         let moves: [(key: UInt64, name: String?)] = takeovers.flatMap { takeover -> [(key: UInt64, name: String?)] in
             let plain: String = targetSet.targets[takeover.plain].name
-            return [(NameKey.of(plain), takeover.displacedName), (NameKey.of(targetSet.targets[takeover.further].name), plain)]
+            let down: (key: UInt64, name: String?) = (NameKey.of(plain), takeover.displacedName)
+            return takeover.further.map { [down, (NameKey.of(targetSet.targets[$0].name), plain)] } ?? [down]
         }.sorted { $0.key < $1.key }
         func moved(_ key: UInt64) -> UInt64? {
             guard let index = moves.position(of: key, by: \.key) else { return key }
