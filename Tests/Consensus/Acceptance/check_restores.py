@@ -6,10 +6,12 @@ import shutil
 import signal
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
 from browser import Browser, text
+from preload import preloaded
 from programs import eventually, free_addresses, start
 from restores import Restorable
 
@@ -325,7 +327,9 @@ def test_a_history_that_a_snapshot_replaces_is_saved(cleanup, tmp_path, binary):
 
 @pytest.mark.parametrize("is_compacted", [False, True])
 def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_path, binary, is_compacted):
-    cluster = Restorable(cleanup, tmp_path, binary, *(["--raft.snapshot-entries=100"] if is_compacted else []))
+    slowly = preloaded(Path(__file__).with_name("slow_backup.c"), tmp_path)
+    flags = ["--raft.snapshot-entries=100"] if is_compacted else []
+    cluster = Restorable(cleanup, tmp_path, binary, *flags, launcher=lambda _: slowly)
     cluster.back_up("bc")
     cluster.apply()
     cluster.pass_rounds(120 if is_compacted else 20)

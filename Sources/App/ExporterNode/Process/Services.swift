@@ -26,8 +26,10 @@ struct DriverService: Service {
         defer { recorder?.finish() }
         await cancelWhenGracefulShutdown { await driver.waitForEnd() }
         await driver.shutDown()
-        if let failure = await driver.failure { throw failure }
-        try store.close()
+        guard let failure = await driver.failure else { return try store.close() }
+        // Closing waits for the backup of a replaced history. The advice for a diverged replica can give its store up.
+        if case NodeFailure.diverged? = failure as? NodeFailure { try? store.close() }
+        throw failure
     }
 }
 
