@@ -37,7 +37,7 @@ bench-interfaces: servers $(PROGRAM_READY)
 
 ## measures the costs of 90 days of response times, and times their charts and reports
 bench-response-times: servers $(PROGRAM_READY)
-	@$(call require,python3 curl clang)
+	@$(call require,python3 curl)
 	python3 -B Tests/App/Acceptance/bench_response_times.py $(PROGRAM) $(BENCH_RESPONSE_TIMES_OPTIONS)
 
 ## measures a cluster across sites, beside etcd
