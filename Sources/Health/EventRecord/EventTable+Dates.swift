@@ -38,14 +38,11 @@ extension EventTable {
         return hasMovedAll
     }
 
-    /// Whether the correction would put the rows before the last row of an earlier process. That happens if most machines have booted with
-    /// an old date, and this one has not.
+    /// Whether the correction would put the rows before a time on which the cluster had already agreed. That happens if most machines have
+    /// booted with an old date, and this one has not. The earlier rows cannot tell, because a wrong clock may have dated them too.
     private func wouldPrecedeLastRun(_ ids: ClosedRange<Int64>, by correction: Int64) throws -> Bool {
-        func time(of condition: String, _ id: Int64) throws -> Int64? {
-            try database.rows("SELECT at FROM events WHERE \(condition) LIMIT 1", [.integer(id)]).first?[0].integer?.plausible
-        }
-        guard let last = try time(of: "rowid < ? ORDER BY rowid DESC", provisional[0].ids.lowerBound),
-            let first = try time(of: "rowid >= ? ORDER BY rowid", ids.lowerBound)
+        let sql: String = "SELECT at FROM events WHERE rowid >= ? ORDER BY rowid LIMIT 1"
+        guard let last = agreedBeforeOpening, let first = try database.rows(sql, [.integer(ids.lowerBound)]).first?[0].integer?.plausible
         else { return false }
         return first >= last && first + correction < last - MajorityClock.toleranceMilliseconds
     }

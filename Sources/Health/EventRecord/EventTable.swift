@@ -15,6 +15,8 @@ final class EventTable {
     var evicted: ArraySlice<Doomed> = []
     /// The rows that were appended with a `RecordedEvent.bootTime`.
     var provisional: [ProvisionalRows] = []
+    /// The mark `agreed` as an earlier process has left it. A record of version 2.0 has none.
+    private(set) var agreedBeforeOpening: Int64?
     private let logPath: String
 
     /// The keys of the table `marks`, in which the record stores values about itself. Do not rename a case, because its raw value is in the
@@ -24,6 +26,8 @@ final class EventTable {
         case told
         /// The wall-clock time of the last write, and when the last day begins for which `RecordFile` distrusts a clock that has jumped.
         case written, jumped
+        /// The time of the last write at which a majority of the clocks agreed.
+        case agreed
         /// The time up to which events were deleted because of their age (`expired`), or for lack of space (`thinned`).
         case expired, thinned
     }
@@ -71,6 +75,7 @@ final class EventTable {
         isNew = try database.value("SELECT 1 FROM sqlite_master") == nil
         try checkpoint()
         try write { try database.run(script: Self.schema) }
+        agreedBeforeOpening = try value(of: .agreed)
     }
 
     /// The size of the write-ahead log, which holds the writes since the last checkpoint.
@@ -95,7 +100,7 @@ final class EventTable {
 
     func newestTime() throws -> Int64? { try database.value("SELECT max(at) FROM events")?.integer?.plausible }
 
-    func append(_ rows: ArraySlice<EventRow>, told: Int64?, now: Int64) throws {
+    func append(_ rows: ArraySlice<EventRow>, told: Int64?, now: Int64, isAgreed: Bool) throws {
         try write {
             for row in rows {
                 let event: String = String(decoding: try JSONText.encode(row.event), as: UTF8.self)
@@ -115,6 +120,7 @@ final class EventTable {
                 }
             }
             try set(.written, to: now)
+            if isAgreed { try set(.agreed, to: now) }
             if let told { try set(.told, to: told) }
         }
     }

@@ -10,6 +10,15 @@ import SQLite
 ///     file.write(EventRow.rows(of: events), now: now)
 ///     file.page(query, names: ["orders"])
 public struct RecordFile {
+    /// Where a time comes from.
+    public enum TimeSource: Sendable {
+        /// This machine's clock, because the node has heard no leader.
+        case ownClock
+        /// A leader, whose time no majority of the clocks supports.
+        case guess
+        case majority
+    }
+
     /// Why nothing is recorded at present.
     public private(set) var problem: String?
     /// The value of `ViewStory.toldThrough` that the file had when it was opened. Nil if the last event was written without that value, as
@@ -58,10 +67,10 @@ public struct RecordFile {
     /// Writes `rows`, opening the file if needed, and deletes events that are too old or exceed the size limit. Without rows, it usually
     /// writes nothing.
     ///
-    /// - Parameter isTimeKnown: false while `now` is only this machine's clock. The events about lost data then wait for the first rows.
+    /// - Parameter source: where `now` comes from. With `ownClock`, the events about lost data wait for the first rows.
     /// - Returns: whether the rows are in the record.
     @discardableResult
-    public mutating func write(_ rows: [EventRow], toldThrough: LogIndex? = nil, now: Int64, isTimeKnown: Bool = true) -> Bool {
+    public mutating func write(_ rows: [EventRow], toldThrough: LogIndex? = nil, now: Int64, by source: TimeSource = .ownClock) -> Bool {
         guard damaged == nil || damaged != version else { return false }
         if status?.st_ino != openedInode { table = nil }
         do {
@@ -73,10 +82,10 @@ public struct RecordFile {
                 if try trustsClock(now, table) { try table.expire(before: now - retentionMilliseconds) }
                 try table.shrink(toBytes: limit, now: now)
                 let gaps: [RecordedEvent] = losses.map { Self.gap($0, before: rows, now: now) }
-                let all: [EventRow] = hasRoom && (isTimeKnown || !rows.isEmpty) ? EventRow.rows(of: gaps) + rows : []
+                let all: [EventRow] = hasRoom && (source != .ownClock || !rows.isEmpty) ? EventRow.rows(of: gaps) + rows : []
                 for start in stride(from: 0, to: all.count, by: Self.rowsPerTransaction) {
                     let told: Int64? = toldThrough.map { Int64(clamping: $0.rawValue) }
-                    try table.append(all[start...].prefix(Self.rowsPerTransaction), told: told, now: now)
+                    try table.append(all[start...].prefix(Self.rowsPerTransaction), told: told, now: now, isAgreed: source == .majority)
                     losses = []
                     try table.shrink(toBytes: limit, now: now)
                 }

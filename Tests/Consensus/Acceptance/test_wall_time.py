@@ -121,6 +121,29 @@ def test_the_events_of_a_start_without_a_leader_get_the_clusters_time(start_site
     eventually(has_start, seconds=30)
 
 
+def test_a_wrong_clock_that_stopped_without_a_leader_dates_its_next_start_by_the_cluster(start_site):
+    site = start_site("abc")
+    for name in "ac":
+        site.cluster.kill(name)
+
+    def starts(name):
+        events = json.loads(site.cluster.succeed("events", "--json", "--since=1h", name=name))["events"]
+        return [datetime.fromisoformat(one["at"]).timestamp() for one in events if "started" in one["text"] and "b" in one["nodes"]]
+
+    def has_starts(count):
+        assert len(starts("b")) == count
+    site.reboot(b=9 * HOUR)
+    eventually(lambda: has_starts(2))
+    site.reboot(b=9 * HOUR)
+    eventually(lambda: has_starts(3))
+    for name in "ac":
+        site.cluster.start(name)
+
+    def has_first_and_last_start():
+        assert sum(start < time.time() + 2 for start in starts("a")) == 2
+    eventually(has_first_and_last_start, seconds=30)
+
+
 def test_clocks_that_boot_in_the_past_reveal_the_gap_and_end_a_maintenance(start_site):
     site = start_site("abc")
     site.cluster.succeed("maintenance", "on", "dead", "--for=2h", "--reason=work")

@@ -22,8 +22,8 @@ final class RecordFileTests {
 
     deinit { try? FileManager.default.removeItem(at: directory) }
 
-    private func write(_ events: [RecordedEvent], now: Int64 = 0) {
-        let isWritten: Bool = file.write(EventRow.rows(of: events), now: now)
+    private func write(_ events: [RecordedEvent], now: Int64 = 0, by source: RecordFile.TimeSource = .majority) {
+        let isWritten: Bool = file.write(EventRow.rows(of: events), now: now, by: source)
         #expect(isWritten, "\(file.problem ?? "")")
     }
 
@@ -67,13 +67,27 @@ final class RecordFileTests {
 
     @Test func `a right clock keeps its dates while most machines have booted with an old one`() {
         write([RecordedEvent(.node, "stopped", at: 9 * day)], now: 9 * day)
+        restart()
         var start = RecordedEvent(.node, "started", at: 10 * day)
         start.bootTime = 10 * day
-        write([start], now: 10 * day)
+        write([start], now: 10 * day, by: .ownClock)
         file.correctDates(bootTime: 8 * day, isGuess: false)
         #expect(events(of: nil).map(\.at) == [10 * day, 9 * day])
         file.correctDates(bootTime: 10 * day - 9_000, isGuess: false)
         #expect(events(of: nil).map(\.at) == [10 * day - 9_000, 9 * day])
+    }
+
+    @Test(arguments: [RecordFile.TimeSource.ownClock, .guess])
+    func `a run with a wrong time does not keep the next one from being corrected`(source: RecordFile.TimeSource) {
+        write([RecordedEvent(.node, "stopped", at: 9 * day)], now: 9 * day)
+        restart()
+        write([RecordedEvent(.node, "stopped", at: 20 * day)], now: 20 * day, by: source)
+        restart()
+        var start = RecordedEvent(.node, "started", at: 21 * day)
+        start.bootTime = 21 * day
+        write([start], now: 21 * day, by: .ownClock)
+        file.correctDates(bootTime: 10 * day, isGuess: false)
+        #expect(events(of: nil).map(\.at) == [20 * day, 10 * day, 9 * day])
     }
 
     @Test func `the damper moves what it holds to the cluster's time`() {
@@ -136,7 +150,7 @@ final class RecordFileTests {
 
     @Test func `a lost record is not dated by a clock that nobody has confirmed`() throws {
         restart()
-        file.write([], now: 100 * day, isTimeKnown: false)
+        file.write([], now: 100 * day, by: .ownClock)
         write([RecordedEvent(.node, "started", at: day)], now: day + 2_000)
         #expect(events(of: nil).map(\.at) == [day, day])
     }

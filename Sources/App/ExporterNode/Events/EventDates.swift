@@ -10,6 +10,8 @@ import RaftCore
 struct EventDates {
     var agreed: AgreedTime?
 
+    var source: RecordFile.TimeSource { agreed.map { $0.isGuess ? .guess : .majority } ?? .ownClock }
+
     /// The cluster's time at a moment of this machine, in milliseconds since 1970.
     func time(at moment: Moment) -> Int64 { moment.wall(by: agreed).milliseconds }
 

@@ -88,8 +88,7 @@ final class RecordDisk: Sendable {
             // Writing also deletes the events that seem too old.
             correctDates(in: &file)
             let rows: [EventRow] = taken.rows + EventRow.rows(of: gap)
-            let isWritten: Bool = file.write(
-                rows, toldThrough: taken.toldThrough, now: dates.time(at: moment), isTimeKnown: dates.agreed != nil)
+            let isWritten: Bool = file.write(rows, toldThrough: taken.toldThrough, now: dates.time(at: moment), by: dates.source)
             correctDates(in: &file)
             return (isWritten, body(&file), file.problem)
         }
