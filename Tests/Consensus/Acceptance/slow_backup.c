@@ -1,10 +1,10 @@
-// The backup of a replaced history takes two seconds longer, as that of a large store does.
+// The backup of a replaced history hangs while the file `disk-hangs` exists, for at most two minutes.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <string.h>
 #include <unistd.h>
 
 int rename(const char *from, const char *to) {
-    if (strstr(from, ".backup.new")) sleep(2);
+    for (int tenths = 0; tenths < 1200 && strstr(from, ".backup.new") && access("disk-hangs", F_OK) == 0; tenths++) usleep(100000);
     return ((int (*)(const char *, const char *))dlsym(RTLD_NEXT, "rename"))(from, to);
 }

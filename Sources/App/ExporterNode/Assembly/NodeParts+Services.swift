@@ -9,8 +9,9 @@ extension NodeParts {
     func services(ports: NodePorts, files: NodeFiles, reload: ReloadService) throws -> [any Service] {
         let driver = core.driver
         var all: [(any Service)?] = [
+            BackupService(driver: driver, store: core.store),
             DriverService(driver: driver, store: core.store, recorder: core.recorder),
-            // Only the driver stops after the recorder, so the record has the last events of all other services.
+            // The recorder stops right before the driver, so the record has the last events of all other services.
             record,
             TransportService(transport: core.transport),
             // The history stops after the probes, so it has their last results.

@@ -12,7 +12,7 @@ import ProbeRuntime
 import RaftCore
 import Synchronization
 
-/// Keeps the `NodeDriver` running until shutdown, and throws if the driver fails. This service stops last.
+/// Keeps the `NodeDriver` running until shutdown, and throws if the driver fails.
 struct DriverService: Service {
     let driver: NodeDriver
     let store: LogStore
@@ -26,10 +26,23 @@ struct DriverService: Service {
         defer { recorder?.finish() }
         await cancelWhenGracefulShutdown { await driver.waitForEnd() }
         await driver.shutDown()
-        guard let failure = await driver.failure else { return try store.close() }
-        // Closing waits for the backup of a replaced history. The advice for a diverged replica can give its store up.
-        if case NodeFailure.diverged? = failure as? NodeFailure { try? store.close() }
-        throw failure
+        if let failure = await driver.failure { throw failure }
+        try store.close()
+    }
+}
+
+/// Keeps a diverged node from exiting before the backup of a replaced history is written, because its advice can give the store up.
+///
+/// `DriverService` cannot wait itself: until it has failed, nothing is logged, and the other services keep running.
+struct BackupService: Service {
+    let driver: NodeDriver
+    let store: LogStore
+
+    func run() async throws {
+        try? await gracefulShutdown()
+        guard case NodeFailure.diverged? = await driver.failure as? NodeFailure else { return }
+        // Closing waits for the backup. Its error would add nothing to the divergence.
+        await onOwnThread { [store] in try? store.close() }
     }
 }
 
