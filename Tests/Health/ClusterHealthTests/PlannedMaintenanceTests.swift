@@ -37,16 +37,10 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
     @Test(arguments: [false, true], [false, true]) mutating func eachTeamKeepsItsMaintenanceWhenAnotherEntryComesFirst(
         isSwap: Bool, isPlanned: Bool
     ) throws {
-        func entries(_ teams: [String]) -> TargetSetCommand {
-            let targets = teams.enumerated().map { index, team in
-                Target(name: index == 0 ? "db" : "db#\(team)", address: "db:22", labels: [Target.Label(name: "team", value: team)])
-            }
-            return .apply(TargetList(targets), at: "a")
-        }
-        try leader.take(entries(["lab", "shop"]))
+        try leader.take(entries(teams: ["lab", "shop"]))
         if isPlanned { try leader.take(.plan(plan(.target("db"), 0..<300, "by hand"))) } else { try leader.maintain("db", until: 300) }
         try leader.take(.plan(plan(.target("db#shop"), 500..<600)))
-        try leader.take(entries(isSwap ? ["shop", "lab"] : ["shop"]))
+        try leader.take(entries(teams: isSwap ? ["shop", "lab"] : ["shop"]))
         #expect(leader.reasons == (isSwap ? ["db#lab": "by hand"] : [:]))
         leader.reach(550)
         #expect(leader.reasons == ["db": "planned"])
@@ -79,14 +73,58 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         #expect(leader.reasons == (isSwap ? ["db": "planned", "db9#ssh": "planned"] : ["db": "planned"]))
     }
 
-    @Test(arguments: [false, true]) mutating func anEntryKeepsItsPlansWhenANewOneComesFirst(isOfTeam: Bool) throws {
-        func entries(_ words: [String]) -> TargetSetCommand {
-            guard isOfTeam else { return self.entries(modules: words) }
-            let targets = words.enumerated().map { index, team in
-                Target(name: index == 0 ? "db" : "db#\(team)", address: "db:22", labels: [Target.Label(name: "team", value: team)])
+    /// The first team has the plain name.
+    private func entries(teams: [String], hosts: [String] = ["db"]) -> TargetSetCommand {
+        let targets = hosts.flatMap { host in
+            teams.enumerated().map { index, team in
+                Target(
+                    name: index == 0 ? host : "\(host)#\(team)", address: "\(host):22", labels: [Target.Label(name: "team", value: team)])
             }
-            return .apply(TargetList(targets), at: "a")
         }
+        return .apply(TargetList(targets), at: "a")
+    }
+
+    @Test(arguments: [["new", "old"], ["old", "new"]], [false, true])
+    mutating func aRunningPlanAlsoCoversTheEntryOfANewTeam(teams: [String], isByLabel: Bool) throws {
+        let hosts = ["db"] + (1..<50).map { "db\($0)" }
+        try leader.take(entries(teams: ["old"], hosts: hosts))
+        try leader.take(.plan(plan(isByLabel ? .labels([Target.Label(name: "team", value: "old")]) : .target("db"), 0..<300)))
+        try leader.take(entries(teams: teams, hosts: hosts))
+        leader.reach(100)
+        #expect(leader.reasons.keys.sorted() == (isByLabel ? hosts : ["db"]).flatMap { [$0, "\($0)#\(teams[1])"] }.sorted())
+        leader.reach(300)
+        #expect(leader.reasons == [:])
+    }
+
+    @Test(arguments: [["new", "old"], ["old", "new"]]) mutating func offAlsoHoldsForTheEntryOfANewTeam(teams: [String]) throws {
+        try leader.take(entries(teams: ["old"], hosts: ["db", "web"]))
+        try leader.take(.windows([window(.labels([]), 0..<200)]))
+        try leader.take(.maintain(["db"], nil))
+        try leader.take(entries(teams: teams, hosts: ["db", "web"]))
+        leader.reach(100)
+        #expect(leader.reasons.keys.sorted() == ["web", "web#\(teams[1])"])
+    }
+
+    @Test(arguments: [false, true]) mutating func aRenamedEntryKeepsItsMaintenanceWhenItComesFirst(isPlanned: Bool) throws {
+        var (ssh, ping) = (Target(name: "db", address: "db:22"), Target(name: "dbping", address: "db:22"))
+        (ssh.module, ping.module) = ("ssh", "ping")
+        try leader.take(.apply(TargetList([ssh, ping]), at: "a"))
+        if isPlanned {
+            try leader.take(.plan(plan(.target("dbping"), 0..<300, "by hand")))
+        } else {
+            try leader.maintain("dbping", until: 300)
+        }
+        try leader.take(.plan(plan(.target("dbping"), 500..<600, "ping")))
+        try leader.take(.plan(plan(.target("db"), 500..<600, "ssh")))
+        try leader.take(entries(modules: ["ping", "ssh"]))
+        leader.reach(100)
+        #expect(leader.reasons == ["db": "by hand"])
+        leader.reach(550)
+        #expect(leader.reasons == ["db": "ping", "db#ssh": "ssh"])
+    }
+
+    @Test(arguments: [false, true]) mutating func anEntryKeepsItsPlansWhenANewOneComesFirst(isOfTeam: Bool) throws {
+        func entries(_ words: [String]) -> TargetSetCommand { isOfTeam ? self.entries(teams: words) : self.entries(modules: words) }
         let (before, after) = (entries(["old"]), entries(["new", "old"]))
         try leader.take(before)
         try leader.maintain("db", until: 300)

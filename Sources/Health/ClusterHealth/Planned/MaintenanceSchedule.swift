@@ -83,30 +83,46 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     /// The schedule after targets were renamed. A waiting plan for a name that is gone gets the new name instead. Every running plan that
     /// has chosen a former name also gets the new name. If the former name has an exemption, the new name gets one too.
     ///
-    /// - Parameter listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
-    func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
+    /// - Parameters:
+    ///   - renames: if a former name has several, a plan for it follows the first.
+    ///   - takenOver: the sorted names that pass to another entry (see `Takeovers`). They keep only what a rename gives them. If the former
+    ///     entry is deleted, so are its waiting plans.
+    ///   - listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
+    func following(_ renames: [(former: String, new: String)], takenOver: [String] = [], listed: @autoclosure () -> [String])
+        -> MaintenanceSchedule
+    {
         guard !plans.isEmpty else { return self }
-        let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }
-        var next: MaintenanceSchedule = adding(
-            keys.compactMap { former, new in
-                exemptions.position(of: former, by: \.name).map { Exemption(name: new, start: exemptions[$0].start) }
-            })
+        func isTaken(_ name: String) -> Bool { takenOver.position(of: name) != nil }
+        let taken: [UInt64] = NameKey.all(of: takenOver)
+        let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new || isTaken($0.new) }.map {
+            (NameKey.of($0), NameKey.of($1))
+        }
         var present: [UInt64]?
-        for (position, plan) in plans.enumerated() {
-            if plan.given == nil, case .target(let name) = plan.subject, let rename = renames.first(where: { $0.former == name }),
-                !listed().contains(name)
-            {
-                next.plans[position].subject = .target(rename.new)
+        var next: [MaintenancePlan] = []
+        for var plan in plans {
+            if case .target(let name) = plan.subject, plan.given == nil || isTaken(name) {
+                if let rename = renames.first(where: { $0.former == name && $0.new != name }) {
+                    if isTaken(name) || !listed().contains(name) { plan.subject = .target(rename.new) }
+                } else if plan.given == nil, !plan.isRecurring, isTaken(name) {
+                    continue
+                }
             }
             let added: [UInt64] = keys.filter { plan.chosen.position(of: $0.former) != nil }.map(\.new)
-            guard !added.isEmpty else { continue }
-            next.plans[position].chosen = NameKey.distinct(plan.chosen + added)
-            guard next.plans[position].chosen.count > TargetList.maximumTargets else { continue }
-            let kept: [UInt64] = present ?? NameKey.all(of: listed())
-            present = kept
-            next.plans[position].chosen.removeAll { kept.position(of: $0) == nil }
+            if !added.isEmpty || !taken.isEmpty {
+                plan.chosen = NameKey.distinct(plan.chosen.filter { taken.position(of: $0) == nil } + added)
+            }
+            if plan.chosen.count > TargetList.maximumTargets {
+                let kept: [UInt64] = present ?? NameKey.all(of: listed())
+                present = kept
+                plan.chosen.removeAll { kept.position(of: $0) == nil }
+            }
+            next.append(plan)
         }
-        return next
+        let inherited: [Exemption] = keys.compactMap { former, new in
+            exemptions.position(of: former, by: \.name).map { Exemption(name: new, start: exemptions[$0].start) }
+        }.sorted { $0.name < $1.name }
+        return MaintenanceSchedule(plans: next, exemptions: exemptions.filter { taken.position(of: $0.name) == nil }).adding(
+            inherited.indices.filter { $0 == 0 || inherited[$0 - 1].name != inherited[$0].name }.map { inherited[$0] })
     }
 
     /// The time of the target's exemption, or nil if it has none. Plans that began at or before this time do not cover the target.

@@ -106,26 +106,25 @@ extension TargetSet {
 
 extension ClusterHealthView {
     /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
-    /// In a `Takeover`, each entry keeps its own.
+    /// In `Takeovers`, each entry keeps its own.
     ///
     /// The leader writes the inherited maintenance into the log entry, because replicas do not derive it.
     public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
-        var renames: [(former: String, new: String)] = []
-        let takeovers: [Takeover] = targetSet.takeovers(in: change)
-        let movedUp: [TargetID] = takeovers.compactMap(\.further).map { targetSet.rows[$0].id }.sorted()
-        // The names that entries have after the takeovers, each with the entry's former position, unless it is new.
-        var moved: [(name: String, position: Int?)] = takeovers.compactMap { one in one.displacedName.map { ($0, one.plain) } }
-        moved += takeovers.map { (targetSet.targets[$0.plain].name, $0.further) }
-        moved.sort { $0.name < $1.name }
-        for takeover in takeovers where takeover.keepsRow {
-            // A new entry with the same probe is a twin, so it keeps the row's maintenance.
-            guard let further = takeover.further else { continue }
-            let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[further].id, at: time)
-            guard own != targetSet.maintenance(of: targetSet.rows[takeover.plain].id, at: time) else { continue }
-            change.maintained.append(TargetSetChange.Maintained(target: targetSet.rows[takeover.plain].id, maintenance: own))
+        let takeovers: Takeovers = Takeovers(targetSet, change)
+        var renames: [(former: String, new: String)] = takeovers.moves.map { (targetSet.targets[$0.position].name, $0.name) }
+        for position in takeovers.keptRows {
+            let (id, name): (TargetID, String) = (targetSet.rows[position].id, targetSet.targets[position].name)
+            guard let origin = takeovers.origin(of: name) else {
+                // A new entry with the same probe is a twin, so it shares the row's maintenance.
+                renames.append((name, name))
+                continue
+            }
+            let own: Membership.Maintenance? = targetSet.maintenance(of: targetSet.rows[origin].id, at: time)
+            guard own != targetSet.maintenance(of: id, at: time) else { continue }
+            change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: own))
         }
-        let handedOver: Int = change.maintained.count
-        let leaving = change.removed.filter { movedUp.position(of: $0) == nil }.compactMap { id in
+        let moved: [TargetID] = takeovers.moves.map { targetSet.rows[$0.position].id }.sorted()
+        let leaving = change.removed.filter { moved.position(of: $0) == nil }.compactMap { id in
             targetSet.maintenance(of: id, at: time).flatMap { maintenance in
                 targetSet.position(of: id).map { (targetSet.targets[$0], id, maintenance) }
             }
@@ -138,32 +137,33 @@ extension ClusterHealthView {
             }
             for (row, target) in zip(targetSet.rows, targetSet.targets) where change.removed.position(of: row.id) == nil {
                 // Only a twin that is newer than the removed target inherits its maintenance.
-                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id else { continue }
-                if let former = targetSet.position(of: heritage.from) { renames.append((targetSet.targets[former].name, target.name)) }
-                guard targetSet.maintenance(of: row.id, at: time) == nil,
-                    !change.maintained.prefix(handedOver).contains(where: { $0.target == row.id })
+                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id,
+                    takeovers.origin(of: target.name) == nil
                 else { continue }
+                if let former = targetSet.position(of: heritage.from) { renames.append((targetSet.targets[former].name, target.name)) }
+                guard targetSet.maintenance(of: row.id, at: time) == nil else { continue }
                 change.maintained.append(TargetSetChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
         change.maintained.sort { $0.target < $1.target }
         for ((position, id), usual) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
-            let formerEntry: Int? = moved.position(of: change.added[position].name, by: \.name)
-            let twin: Int? = if let formerEntry { moved[formerEntry].position } else { usual }
-            if let twin, formerEntry == nil { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
+            let name: String = change.added[position].name
+            let origin: Int? = takeovers.origin(of: name)
+            let twin: Int? = origin ?? usual
+            if let twin, origin == nil { renames.append((targetSet.targets[twin].name, name)) }
             let former: Membership.Maintenance? =
                 if let twin {
                     targetSet.maintenance(of: targetSet.rows[twin].id, at: time)
                 } else {
-                    uptime?.targets.maintenance(ofDeparted: change.added[position].name)
+                    uptime?.targets.maintenance(ofDeparted: name)
                 }
             let maintenance: Membership.Maintenance? = former?.holds(at: time) == true ? former : nil
             // Without an item, replicas give the target the maintenance of its removed namesake.
-            guard maintenance != nil || formerEntry != nil else { continue }
+            guard maintenance != nil || origin != nil || takeovers.names.position(of: name) != nil else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
-        let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(takeovers, in: targetSet).following(
-            renames, listed: targetSet.names(after: change))
+        let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
+            renames, takenOver: takeovers.names, listed: targetSet.names(after: change))
         if schedule != targetSet.schedule { change.schedule = schedule }
     }
 }
