@@ -41,10 +41,7 @@ private struct Entry: Equatable, CustomStringConvertible {
         for before in Entry.lists where before.contains(marked) {
             var start = PlanningLeader()
             try start.take(Entry.command(before))
-            let plan = MaintenancePlan(
-                subject: .target(marked.name(in: before)), start: WallTime(milliseconds: kind == .waitingPlan ? 50_000 : 0),
-                end: WallTime(milliseconds: 300_000), reason: "work")
-            if kind == .byHand { try start.maintain(marked.name(in: before), until: 300) } else { try start.take(.plan(plan)) }
+            try start.maintain(marked.name(in: before), kind)
             for after in Entry.lists where after.contains(marked) && after != before {
                 var leader = start
                 try leader.take(Entry.command(after))
@@ -53,20 +50,76 @@ private struct Entry: Equatable, CustomStringConvertible {
                 // A new entry with the same probe may share the maintenance.
                 let others = covered.filter { $0 != marked && (before.contains($0) || $0.module != marked.module) }
                 if !covered.contains(marked) || !others.isEmpty { faults.append("\(before) to \(after) covers \(covered)") }
+                for reordered in Entry.lists where reordered.count == after.count && reordered.allSatisfy(after.contains) {
+                    var later = leader
+                    try later.take(Entry.command(reordered))
+                    if after.filter({ later.reasons[$0.name(in: reordered)] != nil }) != covered {
+                        faults.append("\(before) to \(after) to \(reordered) covers \(later.reasons)")
+                    }
+                }
             }
         }
         #expect(faults == [])
     }
 
-    @Test(arguments: [0, 50_000]) func anEntryKeepsItsPlanWhenItGetsItsOwnNameAndAnotherComesFirst(start: Int64) throws {
+    private func target(_ name: String, _ module: String = "ssh", _ labels: [String: String]) -> Target {
+        var target = Target(
+            name: name, address: "db:22", labels: labels.sorted { $0.key < $1.key }.map { Target.Label(name: $0, value: $1) })
+        target.module = module
+        return target
+    }
+
+    /// The names that are in maintenance after the edit, if `name` was or would have been.
+    private func covered(_ name: String, _ kind: Kind, from before: [Target], to after: [Target]) throws -> [String] {
         var leader = PlanningLeader()
-        try leader.take(Entry.command([Entry(module: "ssh", team: "lab"), Entry(module: "ping", team: "lab")]))
-        let end = WallTime(milliseconds: 300_000)
-        try leader.take(.plan(MaintenancePlan(subject: .target("db"), start: WallTime(milliseconds: start), end: end, reason: "work")))
-        var targets = leader.view.targetSet.targets
-        for index in targets.indices { targets[index].name = targets[index].module == "ssh" ? "login" : "db" }
-        try leader.take(.apply(TargetList(targets), at: "a"))
+        try leader.take(.apply(TargetList(before), at: "a"))
+        try leader.maintain(name, kind)
+        try leader.take(.apply(TargetList(after), at: "a"))
         leader.reach(100)
-        #expect(leader.reasons == ["login": "work"])
+        return leader.reasons.keys.sorted()
+    }
+
+    @Test(arguments: Kind.allCases, ["ssh", "ping"]) func theFirstEntryGainsOrLosesItsOwnName(kind: Kind, module: String) throws {
+        let further = module == "ssh" ? "db#shop" : "db#ping"
+        let plain = [target("db", "ssh", ["team": "lab"]), target(further, module, ["team": "shop"])]
+        let named = [target("labdb", "ssh", ["team": "lab"]), target("db", module, ["team": "shop"])]
+        for (one, other) in [("db", "labdb"), (further, "db")] {
+            #expect(try covered(one, kind, from: plain, to: named) == [other])
+            #expect(try covered(other, kind, from: named, to: plain) == [one])
+        }
+    }
+
+    @Test(arguments: Kind.allCases) func aDeletedEntryLeavesNothingToTheNextTeam(kind: Kind) throws {
+        let before = [target("db", "ssh", ["team": "lab"]), target("db#shop", "ssh", ["team": "shop"])]
+        #expect(try covered("db", kind, from: before, to: [target("db", "ssh", ["team": "shop"])]) == [])
+        #expect(try covered("db", kind, from: [before[0]], to: [target("db", "ssh", ["team": "shop"])]) == ["db"])
+    }
+
+    @Test(arguments: Kind.allCases) func ownNamesWithASuffixAreToldApartByTheirProbers(kind: Kind) throws {
+        func list(_ names: [String]) -> [Target] { zip(names, ["m1", "m2"]).map { target($0, "ssh", ["quorum_probers": $1]) } }
+        #expect(try covered("gw#2", kind, from: list(["gw#1", "gw#2"]), to: list(["gw#eu", "gw#us"])) == ["gw#us"])
+    }
+
+    @Test(arguments: [Kind.byHand, .runningPlan]) func importedTeamsSwapTheirPlaces(kind: Kind) throws {
+        var leader = PlanningLeader()
+        func poll(_ first: String, _ second: String) throws {
+            var report = SourceReport(source: "prometheus", node: NodeID(1), intervalMilliseconds: 30_000)
+            report.listed = TargetList([target("db", "ssh", ["team": first]), target("db#\(second)", "ssh", ["team": second])])
+            report.missing = zip(leader.view.targetSet.rows, leader.view.targetSet.targets).filter { $1.name == "db#\(first)" }.map(\.0.id)
+            try leader.take(.poll(report))
+        }
+        try poll("lab", "shop")
+        try leader.maintain("db", kind)
+        try poll("shop", "lab")
+        leader.reach(100)
+        #expect(leader.reasons.keys.sorted() == ["db#lab"])
+    }
+}
+
+extension PlanningLeader {
+    fileprivate mutating func maintain(_ name: String, _ kind: TakeoverTests.Kind) throws {
+        guard kind != .byHand else { return try maintain(name, until: 300) }
+        let start = WallTime(milliseconds: kind == .waitingPlan ? 50_000 : 0)
+        try take(.plan(MaintenancePlan(subject: .target(name), start: start, end: WallTime(milliseconds: 300_000), reason: "work")))
     }
 }

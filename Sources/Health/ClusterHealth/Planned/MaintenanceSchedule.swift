@@ -85,7 +85,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - renames: if a former name has several, a plan for it follows the first.
-    ///   - takenOver: the sorted names that pass to another entry (see `Takeovers`). They keep only what a rename gives them. If the former
+    ///   - takenOver: the sorted `Takeovers.names`. They keep only what a rename gives them. If the former
     ///     entry is deleted, so are its waiting plans.
     ///   - listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
     func following(_ renames: [(former: String, new: String)], takenOver: [String] = [], listed: @autoclosure () -> [String])

@@ -5,11 +5,12 @@ extension Target {
     /// that the target lacks.
     public var ownerSuffix: String { ["team", "severity"].compactMap(label).map { "#" + $0 }.joined() }
 
-    /// What identifies the target's entry wherever it stands in its list: the name without suffixes, the probe and the owner.
-    fileprivate var entry: String {
-        let parts: [String] = [String(name.prefix { $0 != "#" }), address, "\(probe.rawValue)", module, hostname, ownerSuffix]
-        return (parts + variant).joined(separator: "\n")
+    fileprivate var probeAndOwner: String {
+        ([address, "\(probe.rawValue)", module, hostname, ownerSuffix] + variant).joined(separator: "\n")
     }
+
+    /// What identifies the target's entry wherever it stands in its list. That includes the name without its suffixes.
+    fileprivate var entry: String { name.prefix { $0 != "#" } + "\n" + probeAndOwner }
 }
 
 /// The first entry of an address has the plain name, and the others have suffixes. So if an edit adds, deletes or reorders entries, one of
@@ -28,38 +29,72 @@ struct Takeovers {
 
     /// Sorted by name.
     let moves: [Move]
-    /// The names that pass from one entry to another, sorted.
+    /// The names that their entries have given up or lost to another one, sorted.
     let names: [String]
     /// The positions of the targets that keep their rows under one of `names`, because the next entry has the same probe.
     let keptRows: [Int]
 
     init(_ targetSet: TargetSet, _ change: TargetSetChange) {
-        let labelled: [(id: TargetID, labels: [Target.Label])] =
-            change.updated.map { ($0.id, $0.target.labels) } + change.relabelled.map { ($0.target, $0.labels) }
-        let reowned: [(position: Int, target: Target)] = labelled.compactMap { id, labels in
-            guard let position = targetSet.position(of: id) else { return nil }
-            var target: Target = targetSet.targets[position]
-            target.labels = labels
-            return target.ownerSuffix == targetSet.targets[position].ownerSuffix ? nil : (position, target)
-        }
-        let leaving: [Int] = change.removed.compactMap(targetSet.position(of:)) + reowned.map(\.position)
+        func name(at position: Int) -> String { targetSet.targets[position].name }
+        func touched(by moves: [Move]) -> [String] { moves.flatMap { [$0.name, name(at: $0.position)] }.sorted() }
+        let reowned: [(position: Int, target: Target)] = targetSet.reowned(by: change)
+        let ending: [Int] = (change.removed.compactMap(targetSet.position(of:)) + reowned.map(\.position)).sorted()
         let arriving: [Target] = change.added + reowned.map(\.target)
-        moves = Self.moves(from: leaving, in: targetSet, to: arriving)
-        let before: [String] = leaving.map { targetSet.targets[$0].name }.sorted()
-        let touched: [String] = moves.flatMap { [$0.name, targetSet.targets[$0.position].name] }.sorted()
-        let names: [String] = arriving.map(\.name).filter { touched.position(of: $0) != nil && before.position(of: $0) != nil }.sorted()
-        self.names = names
-        keptRows = reowned.filter { names.position(of: $0.target.name) != nil }.map(\.position)
+        // An import keeps a former name for some polls. That target is still probed, so it also keeps its maintenance.
+        let leaving: [Int] = arriving.isEmpty ? [] : ending + targetSet.missing(after: change).filter { ending.position(of: $0) == nil }
+        var moves: [Move] = targetSet.moves(from: leaving, to: arriving, by: \.entry)
+        if !moves.isEmpty {
+            // An entry that gains or loses the label `member` has an unrelated name. It counts if it gives up or gets a contested one.
+            let contested: [String] = touched(by: moves)
+            let (origins, filled): ([Int], [String]) = (moves.map(\.position).sorted(), moves.map(\.name).sorted())
+            moves += targetSet.moves(
+                from: leaving.filter { origins.position(of: $0) == nil }, to: arriving.filter { filled.position(of: $0.name) == nil },
+                by: \.probeAndOwner
+            ).filter { contested.position(of: $0.name) != nil || contested.position(of: name(at: $0.position)) != nil }
+        }
+        let involved: [String] = touched(by: moves)
+        self.moves = moves.sorted { $0.name < $1.name }
+        names = ending.map(name(at:)).filter { involved.position(of: $0) != nil }.sorted()
+        keptRows = reowned.filter { involved.position(of: $0.target.name) != nil }.map(\.position)
     }
 
     /// The former position of the entry that has moved to `name`.
     func origin(of name: String) -> Int? { moves.position(of: name, by: \.name).map { moves[$0].position } }
+}
 
-    private static func moves(from leaving: [Int], in targetSet: TargetSet, to arriving: [Target]) -> [Move] {
+extension TargetSet {
+    /// The targets that get another `team` or `severity`, with their new labels.
+    fileprivate func reowned(by change: TargetSetChange) -> [(position: Int, target: Target)] {
+        let labelled: [(id: TargetID, labels: [Target.Label])] =
+            change.updated.map { ($0.id, $0.target.labels) } + change.relabelled.map { ($0.target, $0.labels) }
+        return labelled.compactMap { id, labels in
+            guard let position = position(of: id) else { return nil }
+            var target: Target = targets[position]
+            target.labels = labels
+            return target.ownerSuffix == targets[position].ownerSuffix ? nil : (position, target)
+        }
+    }
+
+    fileprivate func missing(after change: TargetSetChange) -> [Int] {
+        rows.indices.filter { position in
+            let listed: Int? = change.listings.position(of: rows[position].id, by: \.target)
+            return listed.map { change.listings[$0].listing.missingSince != nil } ?? rows[position].isMissing
+        }
+    }
+
+    /// Pairs the targets whose `key` occurs exactly once on each side.
+    fileprivate func moves(from leaving: [Int], to arriving: [Target], by key: (Target) -> String) -> [Takeovers.Move] {
+        func unique(_ targets: [Target]) -> [(key: String, index: Int)] {
+            let all: [(key: String, index: Int)] = targets.enumerated().map { (key($1), $0) }.sorted { $0.key < $1.key }
+            return all.indices.filter {
+                ($0 == 0 || all[$0 - 1].key != all[$0].key) && ($0 == all.count - 1 || all[$0 + 1].key != all[$0].key)
+            }
+            .map { all[$0] }
+        }
         guard !leaving.isEmpty, !arriving.isEmpty else { return [] }
-        let entries: [(entry: String, position: Int)] = leaving.map { (targetSet.targets[$0].entry, $0) }.sorted { $0 < $1 }
-        return arriving.compactMap { target in
-            entries.position(of: target.entry, by: \.entry).map { Move(position: entries[$0].position, name: target.name) }
-        }.filter { targetSet.targets[$0.position].name != $0.name }.sorted { $0.name < $1.name }
+        let former: [(key: String, index: Int)] = unique(leaving.map { targets[$0] })
+        return unique(arriving).compactMap { key, index in
+            former.position(of: key, by: \.key).map { Takeovers.Move(position: leaving[former[$0].index], name: arriving[index].name) }
+        }.filter { targets[$0.position].name != $0.name }
     }
 }
