@@ -100,19 +100,31 @@ private struct Entry: Equatable, CustomStringConvertible {
         #expect(try covered("gw#2", kind, from: list(["gw#1", "gw#2"]), to: list(["gw#eu", "gw#us"])) == ["gw#us"])
     }
 
-    @Test(arguments: [Kind.byHand, .runningPlan]) func importedTeamsSwapTheirPlaces(kind: Kind) throws {
-        var leader = PlanningLeader()
-        func poll(_ first: String, _ second: String) throws {
-            var report = SourceReport(source: "prometheus", node: NodeID(1), intervalMilliseconds: 30_000)
-            report.listed = TargetList([target("db", "ssh", ["team": first]), target("db#\(second)", "ssh", ["team": second])])
-            report.missing = zip(leader.view.targetSet.rows, leader.view.targetSet.targets).filter { $1.name == "db#\(first)" }.map(\.0.id)
-            try leader.take(.poll(report))
+    /// Each poll has the teams in the order of their rank. The first poll is `["lab", "shop"]`.
+    @Test(
+        arguments: Kind.allCases,
+        [[["shop", "lab"]], [["shop"], ["lab", "shop"]], [["lab"], ["lab", "shop"]], [["shop", "lab"], ["lab", "shop"]]])
+    func anImportedEntryKeepsItsMaintenance(kind: Kind, polls: [[String]]) throws {
+        func name(of team: String, in teams: [String]) -> String { team == teams[0] ? "db" : "db#\(team)" }
+        for team in ["lab", "shop"] {
+            var leader = PlanningLeader()
+            func poll(_ teams: [String]) throws {
+                let targets = teams.map { target(name(of: $0, in: teams), "ssh", ["team": $0]) }
+                var report = SourceReport(source: "prometheus", node: NodeID(1), intervalMilliseconds: 2_000)
+                report.listed = TargetList(targets)
+                report.missing = zip(leader.view.targetSet.rows, leader.view.targetSet.targets)
+                    .filter { _, old in old.name.hasPrefix("db") && !targets.contains { $0.name == old.name } }.map(\.0.id)
+                try leader.take(.poll(report))
+                leader.reach(Double(leader.wall.milliseconds) / 1_000 + 2)
+            }
+            try poll(["lab", "shop"])
+            try leader.maintain(name(of: team, in: ["lab", "shop"]), kind)
+            let last = try #require(polls.last)
+            for teams in polls + [last, last, last] { try poll(teams) }
+            leader.reach(100)
+            #expect(leader.view.targetSet.targets.count { $0.name.hasPrefix("db") } == 2)
+            #expect(leader.reasons.keys.sorted() == [name(of: team, in: last)])
         }
-        try poll("lab", "shop")
-        try leader.maintain("db", kind)
-        try poll("shop", "lab")
-        leader.reach(100)
-        #expect(leader.reasons.keys.sorted() == ["db#lab"])
     }
 }
 

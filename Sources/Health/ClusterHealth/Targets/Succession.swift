@@ -124,9 +124,18 @@ extension ClusterHealthView {
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: own))
         }
         let moved: [TargetID] = takeovers.moves.map { targetSet.rows[$0.position].id }.sorted()
-        let leaving = change.removed.filter { moved.position(of: $0) == nil }.compactMap { id in
+        var leaving = change.removed.filter { moved.position(of: $0) == nil }.compactMap { id in
             targetSet.maintenance(of: id, at: time).flatMap { maintenance in
                 targetSet.position(of: id).map { (targetSet.targets[$0], id, maintenance) }
+            }
+        }
+        if leaving.contains(where: { !$0.0.ownerSuffix.isEmpty }) {
+            // An import removes a former name some polls after its entry has taken an older row over.
+            let oldest: [(entry: String, id: TargetID)] = zip(targetSet.rows, targetSet.targets)
+                .filter { change.removed.position(of: $0.0.id) == nil }.map { ($1.entry, $0.id) }.sorted { $0 < $1 }
+            leaving.removeAll { target, id, _ in
+                let entry: String = target.entry
+                return oldest[oldest.firstPosition { $0.entry < entry }...].first.map { $0.entry == entry && $0.id < id } ?? false
             }
         }
         if !leaving.isEmpty {
@@ -163,7 +172,8 @@ extension ClusterHealthView {
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
         let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
-            renames, takenOver: takeovers.names, listed: targetSet.names(after: change))
+            renames, takenOver: takeovers.names,
+            listed: targetSet.names(after: change).filter { takeovers.lingering.position(of: $0) == nil })
         if schedule != targetSet.schedule { change.schedule = schedule }
     }
 }

@@ -10,7 +10,7 @@ extension Target {
     }
 
     /// What identifies the target's entry wherever it stands in its list. That includes the name without its suffixes.
-    fileprivate var entry: String { name.prefix { $0 != "#" } + "\n" + probeAndOwner }
+    var entry: String { name.prefix { $0 != "#" } + "\n" + probeAndOwner }
 }
 
 /// The first entry of an address has the plain name, and the others have suffixes. So if an edit adds, deletes or reorders entries, one of
@@ -33,29 +33,30 @@ struct Takeovers {
     let names: [String]
     /// The positions of the targets that keep their rows under one of `names`, because the next entry has the same probe.
     let keptRows: [Int]
+    /// The former names that an import keeps for some polls, sorted. They are still probed, so they also keep their maintenance.
+    let lingering: [String]
 
     init(_ targetSet: TargetSet, _ change: TargetSetChange) {
         func name(at position: Int) -> String { targetSet.targets[position].name }
-        func touched(by moves: [Move]) -> [String] { moves.flatMap { [$0.name, name(at: $0.position)] }.sorted() }
         let reowned: [(position: Int, target: Target)] = targetSet.reowned(by: change)
         let ending: [Int] = (change.removed.compactMap(targetSet.position(of:)) + reowned.map(\.position)).sorted()
-        let arriving: [Target] = change.added + reowned.map(\.target)
-        // An import keeps a former name for some polls. That target is still probed, so it also keeps its maintenance.
-        let leaving: [Int] = arriving.isEmpty ? [] : ending + targetSet.missing(after: change).filter { ending.position(of: $0) == nil }
-        var moves: [Move] = targetSet.moves(from: leaving, to: arriving, by: \.entry)
-        if !moves.isEmpty {
-            // An entry that gains or loses the label `member` has an unrelated name. It counts if it gives up or gets a contested one.
-            let contested: [String] = touched(by: moves)
-            let (origins, filled): ([Int], [String]) = (moves.map(\.position).sorted(), moves.map(\.name).sorted())
-            moves += targetSet.moves(
-                from: leaving.filter { origins.position(of: $0) == nil }, to: arriving.filter { filled.position(of: $0.name) == nil },
-                by: \.probeAndOwner
-            ).filter { contested.position(of: $0.name) != nil || contested.position(of: name(at: $0.position)) != nil }
-        }
-        let involved: [String] = touched(by: moves)
-        self.moves = moves.sorted { $0.name < $1.name }
+        let new: [Target] = change.added + reowned.map(\.target)
+        let staying: [Int] = new.isEmpty ? [] : targetSet.rows.indices.filter { ending.position(of: $0) == nil }
+        let missing: [Int] = staying.filter { targetSet.isMissing(at: $0, after: change) }
+        let returning: [Int] = staying.filter { targetSet.rows[$0].isMissing && missing.position(of: $0) == nil }
+        let found: [Move] = targetSet.moves(from: ending + missing, to: new + returning.map { targetSet.targets[$0] })
+        // An imported entry may be absent for a poll or two. So a missing or returning target counts only in an exchange of names.
+        let (origins, filled): ([Int], [String]) = (found.map(\.position).sorted(), found.map(\.name).sorted())
+        let ofAbsentEntries: [String] = ending.filter { origins.position(of: $0) == nil }.map(name(at:)).sorted()
+        let returned: [String] = returning.map(name(at:)).sorted()
+        moves = found.filter { move in
+            (missing.position(of: move.position) == nil || ofAbsentEntries.position(of: move.name) == nil)
+                && (returned.position(of: move.name) == nil || filled.position(of: name(at: move.position)) != nil)
+        }.sorted { $0.name < $1.name }
+        let involved: [String] = targetSet.names(in: moves)
         names = ending.map(name(at:)).filter { involved.position(of: $0) != nil }.sorted()
         keptRows = reowned.filter { involved.position(of: $0.target.name) != nil }.map(\.position)
+        lingering = missing.map(name(at:)).filter { involved.position(of: $0) != nil }.sorted()
     }
 
     /// The former position of the entry that has moved to `name`.
@@ -75,15 +76,29 @@ extension TargetSet {
         }
     }
 
-    fileprivate func missing(after change: TargetSetChange) -> [Int] {
-        rows.indices.filter { position in
-            let listed: Int? = change.listings.position(of: rows[position].id, by: \.target)
-            return listed.map { change.listings[$0].listing.missingSince != nil } ?? rows[position].isMissing
-        }
+    fileprivate func isMissing(at position: Int, after change: TargetSetChange) -> Bool {
+        let listed: Int? = change.listings.position(of: rows[position].id, by: \.target)
+        return listed.map { change.listings[$0].listing.missingSince != nil } ?? rows[position].isMissing
+    }
+
+    /// The former and the new names, sorted.
+    fileprivate func names(in moves: [Takeovers.Move]) -> [String] { moves.flatMap { [$0.name, targets[$0.position].name] }.sorted() }
+
+    fileprivate func moves(from leaving: [Int], to arriving: [Target]) -> [Takeovers.Move] {
+        let related: [Takeovers.Move] = moves(from: leaving, to: arriving, by: \.entry)
+        guard !related.isEmpty else { return [] }
+        // An entry that gains or loses the label `member` has an unrelated name. It counts if it gives up or gets a contested one.
+        let contested: [String] = names(in: related)
+        let (origins, filled): ([Int], [String]) = (related.map(\.position).sorted(), related.map(\.name).sorted())
+        let others: [Takeovers.Move] = moves(
+            from: leaving.filter { origins.position(of: $0) == nil }, to: arriving.filter { filled.position(of: $0.name) == nil },
+            by: \.probeAndOwner)
+        return related
+            + others.filter { contested.position(of: $0.name) != nil || contested.position(of: targets[$0.position].name) != nil }
     }
 
     /// Pairs the targets whose `key` occurs exactly once on each side.
-    fileprivate func moves(from leaving: [Int], to arriving: [Target], by key: (Target) -> String) -> [Takeovers.Move] {
+    private func moves(from leaving: [Int], to arriving: [Target], by key: (Target) -> String) -> [Takeovers.Move] {
         func unique(_ targets: [Target]) -> [(key: String, index: Int)] {
             let all: [(key: String, index: Int)] = targets.enumerated().map { (key($1), $0) }.sorted { $0.key < $1.key }
             return all.indices.filter {
