@@ -27,7 +27,7 @@ class Upgrade:
         self.site, self.a = site, site.machines["a"]
         self.servers = {name: Target(stack, f"{GATEWAY}:{port}") for name, port in PORTS.items()}
         self.states = dict.fromkeys(PORTS, "up")
-        self.before = None
+        self.before = self.incident_end = None
 
     def document(self, name, route):
         return json.loads(fetch(f"http://{self.site.hosts[name].address}:10310/api/v1/{route}"))
@@ -54,6 +54,9 @@ class Upgrade:
         self.set("up", "returned")
         self.wait_for_states()
         self.set("down", "dead")
+        self.wait_for_states()
+        # A target that dies within a minute joins the incident, whose next notification rightly lists both.
+        self.incident_end = time.monotonic() + 65
         self.a.sh("quorum-exporter maintenance on planned --at \"$(date -u -d tomorrow +%FT%TZ)\" --for 1h --reason move")
         self.site.webhook.wait_for("firing", "QuorumServerDown", "dead", seconds=2 * PAGE_SECONDS)
         self.before = self.kept("a")
@@ -64,6 +67,7 @@ class Upgrade:
         for name in "abc":
             self.site.machines[name].sh("cd; " + command.replace("NAME", name))
             if name == "a":
+                time.sleep(max(0, self.incident_end - time.monotonic()))
                 self.set("down", "late")
 
     def check(self):
