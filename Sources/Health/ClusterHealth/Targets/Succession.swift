@@ -113,7 +113,8 @@ extension ClusterHealthView {
         let takeovers: Takeovers = Takeovers(targetSet, change)
         var renames: [(former: String, new: String)] = takeovers.moves.map { (targetSet.targets[$0.position].name, $0.name) }
         for position in takeovers.keptRows {
-            let (id, name): (TargetID, String) = (targetSet.rows[position].id, targetSet.targets[position].name)
+            let id: TargetID = targetSet.rows[position].id
+            let name: String = targetSet.targets[position].name
             guard let origin = takeovers.origin(of: name) else {
                 // A new entry with the same probe is a twin, so it shares the row's maintenance.
                 renames.append((name, name))

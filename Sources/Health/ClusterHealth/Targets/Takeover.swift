@@ -46,7 +46,8 @@ struct Takeovers {
         let returning: [Int] = staying.filter { targetSet.rows[$0].isMissing && missing.position(of: $0) == nil }
         let found: [Move] = targetSet.moves(from: ending + missing, to: new + returning.map { targetSet.targets[$0] })
         // An imported entry may be absent for a poll or two. So a missing or returning target counts only in an exchange of names.
-        let (origins, filled): ([Int], [String]) = (found.map(\.position).sorted(), found.map(\.name).sorted())
+        let origins: [Int] = found.map(\.position).sorted()
+        let filled: [String] = found.map(\.name).sorted()
         let ofAbsentEntries: [String] = ending.filter { origins.position(of: $0) == nil }.map(name(at:)).sorted()
         let returned: [String] = returning.map(name(at:)).sorted()
         moves = found.filter { move in
@@ -89,7 +90,8 @@ extension TargetSet {
         guard !related.isEmpty else { return [] }
         // An entry that gains or loses the label `member` has an unrelated name. It counts if it gives up or gets a contested one.
         let contested: [String] = names(in: related)
-        let (origins, filled): ([Int], [String]) = (related.map(\.position).sorted(), related.map(\.name).sorted())
+        let origins: [Int] = related.map(\.position).sorted()
+        let filled: [String] = related.map(\.name).sorted()
         let others: [Takeovers.Move] = moves(
             from: leaving.filter { origins.position(of: $0) == nil }, to: arriving.filter { filled.position(of: $0.name) == nil },
             by: \.probeAndOwner)
