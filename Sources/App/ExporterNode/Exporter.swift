@@ -34,7 +34,6 @@ public enum Exporter {
             logger.info("stopped")
         } catch {
             let failure = ReportedFailure(error, logger)
-            DivergenceMark.leave(after: failure.cause, in: configuration.storagePath, logger: logger)
             let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationErrors && lacksAnAddress(configuration)
             exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }

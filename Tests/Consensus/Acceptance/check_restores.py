@@ -343,12 +343,16 @@ def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_
     assert cluster.status("b")["term"] > term
     frozen.send_signal(signal.SIGCONT)
     assert frozen.wait(60) == 1 and re.search("contradicts the committed entry.*Start it again", cluster.log("a"))
+    mark = tmp_path / "a/diverged"
+    first_mark = mark.read_text()
+    assert "contradicts the committed entry" in first_mark
     if is_compacted:
         (tmp_path / "disk-hangs").touch()
     cluster.start("a")
     if is_compacted:
         def has_ended_but_for_the_backup():
             assert cluster.log("a").count("Start it again") == 2 and cluster.run("status", name="a").returncode != 0
+            assert mark.read_text() != first_mark
         eventually(has_ended_but_for_the_backup)
         with pytest.raises(subprocess.TimeoutExpired):
             cluster.running["a"].wait(2)

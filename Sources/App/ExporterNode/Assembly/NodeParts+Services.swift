@@ -9,7 +9,7 @@ extension NodeParts {
     func services(ports: NodePorts, files: NodeFiles, reload: ReloadService) throws -> [any Service] {
         let driver = core.driver
         var all: [(any Service)?] = [
-            BackupService(driver: driver, store: core.store),
+            DivergenceService(driver: driver, store: core.store, storagePath: configuration.storagePath, logger: logger),
             DriverService(driver: driver, store: core.store, recorder: core.recorder),
             // The recorder stops right before the driver, so the record has the last events of all other services.
             record,

@@ -31,18 +31,25 @@ struct DriverService: Service {
     }
 }
 
-/// Keeps a diverged node from exiting before the backup of a replaced history is written, because its advice can give the store up.
+/// Leaves a diverged node's `DivergenceMark`. It then keeps the node from exiting before the backup of a replaced history is written,
+/// because its advice can give the store up.
 ///
 /// `DriverService` cannot wait itself: until it has failed, nothing is logged, and the other services keep running.
-struct BackupService: Service {
+struct DivergenceService: Service {
     let driver: NodeDriver
     let store: LogStore
+    let storagePath: String
+    let logger: Logger
 
     func run() async throws {
         try? await gracefulShutdown()
-        guard case NodeFailure.diverged? = await driver.failure as? NodeFailure else { return }
-        // Closing waits for the backup. Its error would add nothing to the divergence.
-        await onOwnThread { [store] in try? store.close() }
+        guard let failure = await driver.failure as? NodeFailure, case .diverged = failure else { return }
+        await onOwnThread {
+            // The mark comes first, because a service manager may kill the process during the wait.
+            DivergenceMark.leave(after: failure, in: storagePath, logger: logger)
+            // Closing waits for the backup. Its error would add nothing to the divergence.
+            try? store.close()
+        }
     }
 }
 
