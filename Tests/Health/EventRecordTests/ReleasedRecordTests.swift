@@ -6,16 +6,21 @@ import Zlib
 
 struct ReleasedRecordTests {
     /// The node that wrote the fixture was killed, so the events are in the write-ahead log.
-    private func events(of commit: String, at now: Int64) throws -> [RecordedEvent] {
+    private func unpack(_ commit: String) throws -> URL {
         let directory: URL = FileManager.default.temporaryDirectory.appending(path: "record-\(UUID())")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: directory) }
         for suffix in ["", "-wal"] {
             let fixture: URL = URL(filePath: #filePath).deletingLastPathComponent().appending(
                 path: "Fixtures/events\(suffix)-\(commit).gz.txt")
             let packed: Data = try #require(Data(base64Encoded: try Data(contentsOf: fixture), options: .ignoreUnknownCharacters))
             try Data(try gunzip([UInt8](packed), maximumCount: 1 << 20)).write(to: directory.appending(path: "events.sqlite" + suffix))
         }
+        return directory
+    }
+
+    private func events(of commit: String, at now: Int64) throws -> [RecordedEvent] {
+        let directory: URL = try unpack(commit)
+        defer { try? FileManager.default.removeItem(at: directory) }
         var file: RecordFile = RecordFile(directory: directory.path, retentionMilliseconds: 1 << 40, maximumBytes: 4 << 20)
         file.write([], now: now)
         var (query, events): (EventQuery, [RecordedEvent]) = (EventQuery(), [])
@@ -114,11 +119,17 @@ struct ReleasedRecordTests {
 
     /// Release 2.1.0 wrote it.
     @Test func `a released record opens with a lookup and a masked path`() throws {
-        let events: [RecordedEvent] = try events(of: "2.1.0", at: 1_799_495_667_000)
+        let events: [RecordedEvent] = try events(of: "2.1.0", at: 1_799_535_765_000)
         let down: [String] = events.filter { $0.kind == .down }.flatMap(\.subjects)
         #expect(down.sorted() == ["dead", "http://127.0.0.1:8021/v3/xxxxx#1b62", "returned", "shop.example#MX#127.0.0.1:8053"])
         #expect(events.contains { $0.kind == .up && $0.subjects == ["returned"] })
         #expect(events.contains { $0.summary == "started, with version 2.1.0" })
+    }
+
+    @Test func `a released record keeps the last agreed time`() throws {
+        let directory = try unpack("2.1.0")
+        defer { try? FileManager.default.removeItem(at: directory) }
+        #expect(try EventTable(path: directory.path + "/events.sqlite").agreedBeforeOpening == 1_799_535_753_725)
     }
 
     /// Stored events have no other sign of their meaning.
