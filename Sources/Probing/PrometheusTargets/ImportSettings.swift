@@ -28,8 +28,17 @@ public struct ImportSettings: Sendable {
     public var keepsFormerNames: Bool = false
     /// The further targets (see `OwnerIndex`) that are imported already, by the name of the first target with the same probe.
     private(set) var knownFurtherTargets: [String: [Target]] = [:]
+    /// The `Target.ownerSuffix` and the job of the targets that are imported already, by their names.
+    private(set) var knownOwners: [String: (suffix: String, job: String)] = [:]
+    private var maintained: MaintainedNames?
 
     public init(server: String) { self.server = server }
+
+    /// Records the targets that are imported already, and the names that have a maintenance or a plan.
+    public mutating func remember(_ view: ClusterHealthView) {
+        for target in view.targetSet.targets where !target.source.isEmpty { remember(target) }
+        maintained = MaintainedNames(view)
+    }
 
     /// Records a target that is imported already.
     public mutating func remember(_ target: Target) {
@@ -38,8 +47,33 @@ public struct ImportSettings: Sendable {
         knownJobs.insert(target.source)
         knownModules.insert(target.module)
         let suffix: String = target.ownerSuffix
-        guard !suffix.isEmpty, target.name.hasSuffix(suffix) else { return }
+        knownOwners[target.name] = (suffix, target.source)
+        guard target.isFurther else { return }
         knownFurtherTargets[String(target.name.dropLast(suffix.count)), default: []].append(target)
+    }
+
+    /// Whether the probe with this plain name is imported already, for any owner.
+    func isImported(_ name: String) -> Bool { knownAddresses[name] != nil || knownFurtherTargets[name] != nil }
+
+    /// Chooses which of a probe's entries gets the plain name. The others get their `ownerSuffix` appended.
+    ///
+    /// The first entry gets it, unless one of the probe's names has a maintenance or a plan. Then each entry keeps the name that it has,
+    /// because these follow names, and an entry that one poll lacks may be back in the next.
+    ///
+    /// - Parameter entries: sorted by rank.
+    /// - Returns: an index of `entries`, or nil if the plain name stays unused.
+    func holder(of name: String, among entries: [Target]) -> Int? {
+        func isMaintained(_ suffix: String) -> Bool { maintained?.contains(name + suffix) == true }
+        let suffixes: [String] = entries.map(\.ownerSuffix)
+        let former: (suffix: String, job: String)? = knownOwners[name]
+        // An entry without an owner is only imported if it is the first, and can have no other name.
+        if suffixes[0] == former?.suffix || suffixes[0].isEmpty { return 0 }
+        let known: [String] = knownFurtherTargets[name]?.map(\.ownerSuffix) ?? []
+        guard ([""] + suffixes + known).contains(where: isMaintained) else { return 0 }
+        if let index = suffixes.firstIndex(where: { $0 == former?.suffix }) { return index }
+        // An unknown owner in the place of the former one is an edit of the labels.
+        let unnamed: [Int] = entries.indices.filter { knownOwners[name + suffixes[$0]] == nil && !isMaintained(suffixes[$0]) }
+        return unnamed.first { entries[$0].source == former?.job } ?? unnamed.first
     }
 
     /// Whether Prometheus and all nodes run on one machine. Only then does a target's loopback address mean the same host to all of them.

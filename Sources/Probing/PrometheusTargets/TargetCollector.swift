@@ -75,7 +75,12 @@ struct TargetCollector {
         for (key, first) in namedTargets.sorted(by: { $0.target.name < $1.target.name }) {
             let further: [Target] = furtherTargets(beside: first, key, atMost: room)
             room -= further.count
-            listed += [first] + further
+            let entries: [Target] = [first] + further
+            let holder: Int? = settings.keepsFormerNames ? 0 : settings.holder(of: first.name, among: entries)
+            for (index, var entry) in entries.enumerated() {
+                entry.name = index == holder ? first.name : first.name + entry.ownerSuffix
+                listed.append(entry)
+            }
         }
         return .listed(TargetList(listed))
     }
@@ -96,18 +101,18 @@ struct TargetCollector {
             target.source = FittedLabels.cut(active.pool, to: PublishedLabels.maximumNameBytes)
             let knownName: String = knownName(of: target.name, written: active.parameters["target"])
             target.labels = labels(of: active, target, knownAs: knownName)
-            if settings.knownAddresses[knownName] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
+            if !settings.isImported(knownName), !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
             importedPools.insert(active.pool)
             let written: String = active.parameters["target"] ?? target.address
-            keep(target, written: written)
-            if active.parameters["target"] != nil, settings.relabelling.job(active.configuredJob).isPending {
-                // The labels `team` and `severity` are not known now, so the further targets stay as they are.
-                for var known in settings.knownFurtherTargets[target.name] ?? [] where known.source == target.source {
-                    known.name = target.name
-                    keep(known, written: written)
-                }
+            // While the labels `team` and `severity` are not known, the job's further targets stay as they are.
+            let isPending: Bool = active.parameters["target"] != nil && settings.relabelling.job(active.configuredJob).isPending
+            let further: [Target] = isPending ? settings.knownFurtherTargets[target.name]?.filter { $0.source == target.source } ?? [] : []
+            if further.isEmpty || settings.knownOwners[target.name]?.job == target.source { keep(target, written: written) }
+            for var known in further {
+                known.name = target.name
+                keep(known, written: written)
             }
             if active.hasProbePath, active.intervalMilliseconds == 0 {
                 remark("in job \(active.pool.quoted), --watch.interval applies, because the server does not tell the scrape interval")
@@ -140,7 +145,7 @@ struct TargetCollector {
         // The target of a blackbox_exporter's DNS module is a name server. `dns_lookup` would only look up that server's name.
         if allowsBuiltIn, module != Target.dnsLookup, let builtIn = BuiltInModule(named: module) {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
-        } else if settings.modules?.contains(module) == true || settings.knownAddresses[knownName(of: name, written: address)] != nil {
+        } else if settings.modules?.contains(module) == true || settings.isImported(knownName(of: name, written: address)) {
             // Keep an already imported target even if its module is missing here. Otherwise one node's outdated module file would remove
             // targets and resolve their alerts.
             target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
@@ -165,7 +170,7 @@ struct TargetCollector {
 
     /// The name under which a target is imported already. It differs from `name` if `keepsFormerNames` has just changed.
     private func knownName(of name: String, written address: String?) -> String {
-        guard let address, settings.knownAddresses[name] == nil, Redaction.address(address) != address else { return name }
+        guard let address, !settings.isImported(name), Redaction.address(address) != address else { return name }
         let other: String = MaskedName(address: address, rule: rule == .former ? .address : .former)?.text() ?? address
         return other + name.dropFirst(masked(address).count)
     }
@@ -226,7 +231,7 @@ struct TargetCollector {
         return fitted.labels
     }
 
-    /// Stores a target. If several jobs have the same probe, the target that `ranks` first gets the name.
+    /// Stores a target. If several jobs have the same probe and owner, the target that `ranks` first stays.
     private mutating func keep(_ target: Target, written address: String) {
         let key: Key = Key(
             name: target.name, secretAddress: target.name.hasPrefix(address) || rule.masking(address) == address ? nil : address)
@@ -257,7 +262,7 @@ struct TargetCollector {
         return rank(one) < rank(other)
     }
 
-    /// The targets with the probe of `first` that `OwnerIndex` keeps apart from it.
+    /// The targets with the probe of `first` that `OwnerIndex` keeps apart from it, sorted by rank.
     private mutating func furtherTargets(beside first: Target, _ key: Key, atMost room: Int) -> [Target] {
         guard let entries = ofOtherOwners[key] else { return [] }
         var owners: OwnerIndex = OwnerIndex()
@@ -274,7 +279,7 @@ struct TargetCollector {
                 omit(entry.source, Self.fullCause, isLoss: true)
             }
         }
-        return Array(further.values)
+        return further.values.sorted(by: Self.ranks)
     }
 
     private mutating func leaveOut(_ entry: Target, for kept: Target) {

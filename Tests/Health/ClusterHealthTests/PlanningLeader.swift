@@ -3,6 +3,8 @@ import Testing
 
 @testable import ClusterHealth
 
+enum MaintenanceKind: CaseIterable { case byHand, runningPlan, waitingPlan }
+
 /// A leader with the targets a and b in rack r1, and c in r2. Times are seconds of the wall clock.
 struct PlanningLeader {
     var view = TargetSetFixture(
@@ -32,6 +34,13 @@ struct PlanningLeader {
     mutating func maintain(_ name: String, until seconds: Int64) throws {
         let end = time.milliseconds + UInt64(seconds * 1_000 - wall.milliseconds)
         try take(.maintain([name], Membership.Maintenance(endMilliseconds: end, reason: "by hand")))
+    }
+
+    /// The maintenance ends at 300 s. A waiting plan begins at 50 s.
+    mutating func maintain(_ name: String, _ kind: MaintenanceKind) throws {
+        guard kind != .byHand else { return try maintain(name, until: 300) }
+        let start = WallTime(milliseconds: kind == .waitingPlan ? 50_000 : 0)
+        try take(.plan(MaintenancePlan(subject: .target(name), start: start, end: WallTime(milliseconds: 300_000), reason: "work")))
     }
 
     /// - Parameter isStopped: all nodes were down meanwhile.

@@ -32,7 +32,7 @@ private struct Entry: Equatable, CustomStringConvertible {
 }
 
 @Suite struct TakeoverTests {
-    enum Kind: CaseIterable { case byHand, runningPlan, waitingPlan }
+    typealias Kind = MaintenanceKind
 
     @Test(arguments: Kind.allCases) func anEntryKeepsItsMaintenanceThroughEveryEdit(kind: Kind) throws {
         var faults: [String] = []
@@ -100,38 +100,22 @@ private struct Entry: Equatable, CustomStringConvertible {
         #expect(try covered("gw#2", kind, from: list(["gw#1", "gw#2"]), to: list(["gw#eu", "gw#us"])) == ["gw#us"])
     }
 
-    /// Each poll has the teams in the order of their rank. The first poll is `["lab", "shop"]`.
-    @Test(
-        arguments: Kind.allCases,
-        [[["shop", "lab"]], [["shop"], ["lab", "shop"]], [["lab"], ["lab", "shop"]], [["shop", "lab"], ["lab", "shop"]]])
-    func anImportedEntryKeepsItsMaintenance(kind: Kind, polls: [[String]]) throws {
-        func name(of team: String, in teams: [String]) -> String { team == teams[0] ? "db" : "db#\(team)" }
-        for team in ["lab", "shop"] {
-            var leader = PlanningLeader()
-            func poll(_ teams: [String]) throws {
-                let targets = teams.map { target(name(of: $0, in: teams), "ssh", ["team": $0]) }
-                var report = SourceReport(source: "prometheus", node: NodeID(1), intervalMilliseconds: 2_000)
-                report.listed = TargetList(targets)
-                report.missing = zip(leader.view.targetSet.rows, leader.view.targetSet.targets)
-                    .filter { _, old in old.name.hasPrefix("db") && !targets.contains { $0.name == old.name } }.map(\.0.id)
-                try leader.take(.poll(report))
-                leader.reach(Double(leader.wall.milliseconds) / 1_000 + 2)
-            }
-            try poll(["lab", "shop"])
-            try leader.maintain(name(of: team, in: ["lab", "shop"]), kind)
-            let last = try #require(polls.last)
-            for teams in polls + [last, last, last] { try poll(teams) }
-            leader.reach(100)
-            #expect(leader.view.targetSet.targets.count { $0.name.hasPrefix("db") } == 2)
-            #expect(leader.reasons.keys.sorted() == [name(of: team, in: last)])
+    @Test func anEndedMaintenanceDoesNotReturnWithAFormerName() throws {
+        func list(_ team: String) -> TargetSetCommand {
+            .apply(TargetList([target("db", "ssh", ["team": "lab"]), target("db#\(team)", "ssh", ["team": team])]), at: "a")
         }
+        var leader = PlanningLeader()
+        try leader.take(list("shop"))
+        try leader.maintain("db#shop", .byHand)
+        try leader.take(list("store"))
+        #expect(Array(leader.reasons.keys) == ["db#store"])
+        try leader.take(.maintain(["db#store"], nil))
+        try leader.take(list("shop"))
+        #expect(leader.reasons == [:])
     }
-}
 
-extension PlanningLeader {
-    fileprivate mutating func maintain(_ name: String, _ kind: TakeoverTests.Kind) throws {
-        guard kind != .byHand else { return try maintain(name, until: 300) }
-        let start = WallTime(milliseconds: kind == .waitingPlan ? 50_000 : 0)
-        try take(.plan(MaintenancePlan(subject: .target(name), start: start, end: WallTime(milliseconds: 300_000), reason: "work")))
+    @Test(arguments: Kind.allCases) func aDeletedEntryLeavesNothingToAThirdTeam(kind: Kind) throws {
+        let all = [("db", "lab"), ("db#shop", "shop"), ("db#web", "web")].map { target($0, "ssh", ["team": $1]) }
+        #expect(try covered("db#shop", kind, from: all, to: [all[0], all[2]]) == [])
     }
 }

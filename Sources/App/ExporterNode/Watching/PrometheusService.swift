@@ -149,7 +149,7 @@ struct PrometheusService: Service {
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
         settings.keepsFormerNames = view.member(below: FeatureLevel.presentNames) != nil
-        for target in view.targetSet.targets where !target.source.isEmpty { settings.remember(target) }
+        settings.remember(view)
         return settings
     }
 

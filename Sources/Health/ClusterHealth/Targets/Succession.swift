@@ -125,32 +125,21 @@ extension ClusterHealthView {
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: own))
         }
         let moved: [TargetID] = takeovers.moves.map { targetSet.rows[$0.position].id }.sorted()
-        var leaving = change.removed.filter { moved.position(of: $0) == nil }.compactMap { id in
+        let leaving = change.removed.filter { moved.position(of: $0) == nil }.compactMap { id in
             targetSet.maintenance(of: id, at: time).flatMap { maintenance in
                 targetSet.position(of: id).map { (targetSet.targets[$0], id, maintenance) }
             }
         }
-        if leaving.contains(where: { !$0.0.ownerSuffix.isEmpty }) {
-            // An import removes a former name some polls after its entry has taken an older row over.
-            let oldest: [(entry: String, id: TargetID)] = zip(targetSet.rows, targetSet.targets)
-                .filter { change.removed.position(of: $0.0.id) == nil }.map { ($1.entry, $0.id) }.sorted { $0 < $1 }
-            leaving.removeAll { target, id, _ in
-                let entry: String = target.entry
-                return oldest[oldest.firstPosition { $0.entry < entry }...].first.map { $0.entry == entry && $0.id < id } ?? false
-            }
-        }
         if !leaving.isEmpty {
             let index = ProbeIndex(leaving.map(\.0))
-            var inherited = [(from: TargetID, maintenance: Membership.Maintenance)?](repeating: nil, count: index.groupSizes.count)
-            for (target, id, maintenance) in leaving.reversed() {
-                if let group = index.group(of: target) { inherited[group] = (id, maintenance) }
-            }
+            var groups: [[(target: Target, id: TargetID, maintenance: Membership.Maintenance)]] = index.groupSizes.map { _ in [] }
+            for item in leaving { if let group = index.group(of: item.0) { groups[group].append(item) } }
             for (row, target) in zip(targetSet.rows, targetSet.targets) where change.removed.position(of: row.id) == nil {
                 // Only a twin that is newer than the removed target inherits its maintenance.
-                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id,
-                    takeovers.origin(of: target.name) == nil
+                guard let group = index.group(of: target), takeovers.origin(of: target.name) == nil,
+                    let heritage = groups[group].first(where: { $0.id < row.id && !target.isOfAnotherOwner(than: $0.target) })
                 else { continue }
-                if let former = targetSet.position(of: heritage.from) { renames.append((targetSet.targets[former].name, target.name)) }
+                renames.append((heritage.target.name, target.name))
                 guard targetSet.maintenance(of: row.id, at: time) == nil else { continue }
                 change.maintained.append(TargetSetChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
@@ -161,20 +150,21 @@ extension ClusterHealthView {
             let origin: Int? = takeovers.origin(of: name)
             let twin: Int? = origin ?? usual
             if let twin, origin == nil { renames.append((targetSet.targets[twin].name, name)) }
-            let former: Membership.Maintenance? =
-                if let twin {
-                    targetSet.maintenance(of: targetSet.rows[twin].id, at: time)
-                } else {
-                    uptime?.targets.maintenance(ofDeparted: name)
-                }
-            let maintenance: Membership.Maintenance? = former?.holds(at: time) == true ? former : nil
+            // An entry that returns beside another owner's gets its own maintenance back.
+            func isNeighbour(_ twin: Int) -> Bool {
+                change.removed.position(of: targetSet.rows[twin].id) == nil
+                    && change.added[position].isOfAnotherOwner(than: targetSet.targets[twin])
+            }
+            let mayReturn: Bool = origin == nil && twin.map(isNeighbour) ?? true
+            let own: Membership.Maintenance? = mayReturn ? uptime?.targets.maintenance(ofDeparted: name) : nil
+            let maintenance: Membership.Maintenance? =
+                own?.holds(at: time) == true ? own : twin.flatMap { targetSet.maintenance(of: targetSet.rows[$0].id, at: time) }
             // Without an item, replicas give the target the maintenance of its removed namesake.
             guard maintenance != nil || origin != nil || takeovers.names.position(of: name) != nil else { continue }
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
         let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
-            renames, takenOver: takeovers.names,
-            listed: targetSet.names(after: change).filter { takeovers.lingering.position(of: $0) == nil })
+            renames, takenOver: takeovers.names, listed: targetSet.names(after: change))
         if schedule != targetSet.schedule { change.schedule = schedule }
     }
 }

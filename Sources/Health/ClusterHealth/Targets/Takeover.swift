@@ -5,12 +5,18 @@ extension Target {
     /// that the target lacks.
     public var ownerSuffix: String { ["team", "severity"].compactMap(label).map { "#" + $0 }.joined() }
 
+    /// Whether the name ends with `ownerSuffix`.
+    public var isFurther: Bool { !ownerSuffix.isEmpty && name.hasSuffix(ownerSuffix) }
+
     fileprivate var probeAndOwner: String {
         ([address, "\(probe.rawValue)", module, hostname, ownerSuffix] + variant).joined(separator: "\n")
     }
 
     /// What identifies the target's entry wherever it stands in its list. That includes the name without its suffixes.
-    var entry: String { name.prefix { $0 != "#" } + "\n" + probeAndOwner }
+    fileprivate var entry: String { name.prefix { $0 != "#" } + "\n" + probeAndOwner }
+
+    /// Whether this target and its twin are the entries of two owners, and not one entry before and after a rename.
+    func isOfAnotherOwner(than twin: Target) -> Bool { ownerSuffix != twin.ownerSuffix && (isFurther || twin.isFurther) }
 }
 
 /// The first entry of an address has the plain name, and the others have suffixes. So if an edit adds, deletes or reorders entries, one of
@@ -19,6 +25,8 @@ extension Target {
 ///     before                          after a swap
 ///     db1               team: lab     db1#lab
 ///     db1#shop          team: shop    db1
+///
+/// An import avoids this while there is a maintenance or a plan. See `ImportSettings.holder(of:among:)`.
 struct Takeovers {
     /// An entry that has another name after the change.
     struct Move {
@@ -33,31 +41,14 @@ struct Takeovers {
     let names: [String]
     /// The positions of the targets that keep their rows under one of `names`, because the next entry has the same probe.
     let keptRows: [Int]
-    /// The former names that an import keeps for some polls, sorted. They are still probed, so they also keep their maintenance.
-    let lingering: [String]
 
     init(_ targetSet: TargetSet, _ change: TargetSetChange) {
-        func name(at position: Int) -> String { targetSet.targets[position].name }
         let reowned: [(position: Int, target: Target)] = targetSet.reowned(by: change)
         let ending: [Int] = (change.removed.compactMap(targetSet.position(of:)) + reowned.map(\.position)).sorted()
-        let new: [Target] = change.added + reowned.map(\.target)
-        let staying: [Int] = new.isEmpty ? [] : targetSet.rows.indices.filter { ending.position(of: $0) == nil }
-        let missing: [Int] = staying.filter { targetSet.isMissing(at: $0, after: change) }
-        let returning: [Int] = staying.filter { targetSet.rows[$0].isMissing && missing.position(of: $0) == nil }
-        let found: [Move] = targetSet.moves(from: ending + missing, to: new + returning.map { targetSet.targets[$0] })
-        // An imported entry may be absent for a poll or two. So a missing or returning target counts only in an exchange of names.
-        let origins: [Int] = found.map(\.position).sorted()
-        let filled: [String] = found.map(\.name).sorted()
-        let ofAbsentEntries: [String] = ending.filter { origins.position(of: $0) == nil }.map(name(at:)).sorted()
-        let returned: [String] = returning.map(name(at:)).sorted()
-        moves = found.filter { move in
-            (missing.position(of: move.position) == nil || ofAbsentEntries.position(of: move.name) == nil)
-                && (returned.position(of: move.name) == nil || filled.position(of: name(at: move.position)) != nil)
-        }.sorted { $0.name < $1.name }
+        moves = targetSet.moves(from: ending, to: change.added + reowned.map(\.target)).sorted { $0.name < $1.name }
         let involved: [String] = targetSet.names(in: moves)
-        names = ending.map(name(at:)).filter { involved.position(of: $0) != nil }.sorted()
+        names = ending.map { targetSet.targets[$0].name }.filter { involved.position(of: $0) != nil }.sorted()
         keptRows = reowned.filter { involved.position(of: $0.target.name) != nil }.map(\.position)
-        lingering = missing.map(name(at:)).filter { involved.position(of: $0) != nil }.sorted()
     }
 
     /// The former position of the entry that has moved to `name`.
@@ -75,11 +66,6 @@ extension TargetSet {
             target.labels = labels
             return target.ownerSuffix == targets[position].ownerSuffix ? nil : (position, target)
         }
-    }
-
-    fileprivate func isMissing(at position: Int, after change: TargetSetChange) -> Bool {
-        let listed: Int? = change.listings.position(of: rows[position].id, by: \.target)
-        return listed.map { change.listings[$0].listing.missingSince != nil } ?? rows[position].isMissing
     }
 
     /// The former and the new names, sorted.

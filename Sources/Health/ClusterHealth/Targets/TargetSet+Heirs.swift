@@ -1,7 +1,8 @@
 import Diagnostics
 
 extension TargetSet {
-    /// Pairs the targets whose names change only because of a secret: the secret is masked in another way, or it is replaced.
+    /// Pairs the targets whose names change only because of a secret: the secret is masked in another way, or it is replaced. Also
+    /// pairs a job's further targets whose `team` or `severity` is edited.
     ///
     /// A replaced secret leaves no other trace of who continues whom. So it gives a pair only if exactly one such target goes, and
     /// exactly one comes.
@@ -19,14 +20,18 @@ extension TargetSet {
             former.filter { names.position(of: targets[$0].name) == nil }.compactMap { Candidate(targets[$0], .goes(rows[$0].id)) }
             + added.indices.filter { formerNames.position(of: added[$0].name) == nil }.compactMap { Candidate(added[$0], .comes($0)) }
         let remasked: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates) { $0.outline + [$0.address] }
-        return (remasked + Candidate.takePairs(from: &candidates, by: \.outline)).sorted { $0.index < $1.index }
+        let replaced: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates, by: \.outline)
+        candidates.removeAll { $0.entry.isEmpty }
+        return (remasked + replaced + Candidate.takePairs(from: &candidates, by: \.entry)).sorted { $0.index < $1.index }
     }
 }
 
-/// A target with a secret or a mask in its name, which a change removes or adds.
+/// A target that a change removes or adds. It has a secret or a mask in its name, or it is an import's further target.
 private struct Candidate {
     /// The target's name and probe, without secrets.
     let outline: [String]
+    /// The job, plain name and probe of an import's further target. Empty for other targets.
+    let entry: [String]
     let address: String
     let move: Move
 
@@ -36,10 +41,12 @@ private struct Candidate {
     }
 
     init?(_ target: Target, _ move: Move) {
-        guard let name = MaskedName.outline(of: target.name) else { return nil }
+        let isFurther: Bool = !target.source.isEmpty && target.isFurther
+        guard let name = MaskedName.outline(of: target.name) ?? (isFurther ? target.name : nil) else { return nil }
         let probers: [String] = target.proberNames ?? []
         let probe: [String] = [target.probe.label, target.module, target.hostname, target.variant.joined(separator: "#")]
         outline = [name, Redaction.address(target.address)] + probe + probers
+        entry = isFurther ? [target.source, String(target.name.dropLast(target.ownerSuffix.count))] + probe + probers : []
         address = target.address
         self.move = move
     }

@@ -1,0 +1,126 @@
+import PrometheusTargets
+import RaftCore
+import Testing
+
+@testable import ClusterHealth
+
+/// Several jobs probe the address `db`, each for its own team. A poll is the list of these teams, in the order of their rank.
+@Suite struct ImportedOwnersTests {
+    private static let polls = [["lab"], ["shop"], ["lab", "shop"], ["shop", "lab"]]
+
+    @Test(arguments: MaintenanceKind.allCases) func anEntryKeepsItsMaintenanceWhileOthersComeAndGo(kind: MaintenanceKind) throws {
+        var faults: [String] = []
+        func explore(_ before: PlanningLeader, _ story: [String], shop: TargetID?) throws {
+            for teams in Self.polls {
+                // An unknown team in the place of a known one is an edit of the label.
+                guard teams.contains(where: { before.names[$0] != nil }) else { continue }
+                for count in story.count < 3 ? [1, 5] : [5] {
+                    var leader = before
+                    try leader.poll(teams, times: count)
+                    let story = story + ["\(teams) \(count) times"]
+                    guard story.count == 4 else {
+                        try explore(leader, story, shop: shop)
+                        continue
+                    }
+                    leader.reach(100)
+                    let covered = teams.filter { leader.names[$0].flatMap { leader.reasons[$0] } != nil }
+                    // A new entry with the same probe may share a running maintenance.
+                    let mayShare = kind != .waitingPlan && leader.id(of: "shop") != shop
+                    if covered.filter({ $0 == "lab" || !mayShare }) != teams.filter({ $0 == "lab" }) {
+                        faults.append("\(story) covers \(covered)")
+                    }
+                }
+            }
+        }
+        for teams in Self.polls where teams.contains("lab") {
+            var leader = PlanningLeader()
+            try leader.poll(teams)
+            try leader.maintain(try #require(leader.names["lab"]), kind)
+            try explore(leader, ["\(teams)"], shop: leader.id(of: "shop"))
+        }
+        #expect(faults.prefix(5) == [], "\(faults.count) in all")
+    }
+
+    @Test(arguments: [nil] + MaintenanceKind.allCases, ["lab", "shop"])
+    func thePlainNamePassesOnOnceNoMaintenanceIsLeft(kind: MaintenanceKind?, team: String) throws {
+        var leader = PlanningLeader()
+        try leader.poll(["lab", "shop"])
+        if let kind { try leader.maintain(try #require(leader.names[team]), kind) }
+        try leader.poll(["shop"], times: 8)
+        #expect(leader.names == ["shop": kind == nil ? "db#icmp" : "db#icmp#shop"])
+        leader.reach(400)
+        try leader.poll(["shop"], times: 5)
+        #expect(leader.names == ["shop": "db#icmp"])
+    }
+
+    @Test(arguments: MaintenanceKind.allCases, [[], ["shop", "web"]])
+    func entriesThatLeaveAndReturnFindTheirMaintenance(kind: MaintenanceKind, meanwhile: [String]) throws {
+        var leader = PlanningLeader()
+        try leader.poll(["shop"])
+        try leader.poll(["lab", "shop", "web"])
+        try leader.maintain(try #require(leader.names["shop"]), kind)
+        try leader.poll(meanwhile, times: 6)
+        #expect(leader.reasons["db#icmp"] == nil)
+        try leader.poll(["lab", "shop", "web"], times: 6)
+        leader.reach(100)
+        #expect(leader.names == ["lab": "db#icmp", "shop": "db#icmp#shop", "web": "db#icmp#web"])
+        #expect(leader.reasons["db#icmp#shop"] != nil && leader.reasons["db#icmp#web"] == nil)
+    }
+
+    @Test(arguments: MaintenanceKind.allCases, ["lab", "shop"]) func anEditOfTheLabelsKeepsTheMaintenance(
+        kind: MaintenanceKind, job: String
+    )
+        throws
+    {
+        var leader = PlanningLeader()
+        try leader.poll(["lab", "shop"])
+        try leader.maintain(try #require(leader.names[job]), kind)
+        try leader.poll(["shop", "lab"], times: 4) { $0 + "2" }
+        leader.reach(100)
+        #expect(leader.names == ["lab2": "db#icmp", "shop2": "db#icmp#shop2"])
+        #expect(Array(leader.reasons.keys) == [leader.names[job + "2"]])
+    }
+
+    @Test(arguments: MaintenanceKind.allCases) func anEntryWithoutATeamTakesThePlainName(kind: MaintenanceKind) throws {
+        var leader = PlanningLeader()
+        try leader.poll(["shop"])
+        try leader.maintain("db#icmp", kind)
+        try leader.poll(["lab", "shop"], times: 4) { $0 == "lab" ? "" : $0 }
+        leader.reach(100)
+        #expect(leader.names == ["": "db#icmp", "shop": "db#icmp#shop"] && leader.reasons["db#icmp#shop"] != nil)
+    }
+}
+
+extension PlanningLeader {
+    /// The name of each team's target.
+    fileprivate var names: [String: String] {
+        Dictionary(view.targetSet.targets.filter { $0.address == "db" }.map { ($0.label("team") ?? "", $0.name) }) { _, newer in newer }
+    }
+
+    fileprivate func id(of team: String) -> TargetID? {
+        zip(view.targetSet.rows, view.targetSet.targets).first { $1.name == names[team] }?.0.id
+    }
+
+    /// Each job also has an address of its own, so that it never vanishes as a whole.
+    fileprivate mutating func poll(_ jobs: [String], times: Int = 1, team: (String) -> String = \.self) throws {
+        let probes = jobs.enumerated().map { ("db", $1, $0 + 1) } + ["lab", "shop", "web"].map { ("own-\($0)", $0, 1) }
+        let entries = probes.map { address, job, minutes in
+            """
+            {"labels":{"job":"\(job)","team":"\(team(job))"},"scrapePool":"\(job)","scrapeInterval":"\(minutes)m",\
+            "scrapeUrl":"http://box/probe?module=icmp&target=\(address)"}
+            """
+        }
+        let response = Array(#"{"status":"success","data":{"activeTargets":[\#(entries.joined(separator: ","))]}}"#.utf8)
+        for _ in 0..<times {
+            var settings = ImportSettings(server: "http://prometheus:9090")
+            settings.relabelling = settings.relabelling.reading(status: 404, body: [])
+            // A real cluster's rounds keep the view's time current.
+            view.clusterTime = time
+            settings.remember(view)
+            let result = TargetImport(response: response, settings: settings).result
+            let poll = SourcePoll(source: "prometheus", interval: .seconds(2), result: result)
+            try take(.poll(SourceReport(poll, by: NodeID(1), targetSet: view.targetSet, members: view.membership)))
+            reach(Double(wall.milliseconds) / 1_000 + 2)
+        }
+    }
+}
