@@ -65,15 +65,24 @@ public struct ImportSettings: Sendable {
     func holder(of name: String, among entries: [Target]) -> Int? {
         func isMaintained(_ suffix: String) -> Bool { maintained?.contains(name + suffix) == true }
         let suffixes: [String] = entries.map(\.ownerSuffix)
-        let former: (suffix: String, job: String)? = knownOwners[name]
+        var former: (suffix: String, job: String)? = knownOwners[name]
+        // An entry's last name stays listed for some polls. If that name gets a maintenance meanwhile, the entry returns to it.
+        if let suffix = former?.suffix, knownOwners[name + suffix] != nil, !suffix.isEmpty, isMaintained(suffix), !isMaintained("") {
+            former = nil
+        }
         // An entry without an owner is only imported if it is the first, and can have no other name.
         if suffixes[0] == former?.suffix || suffixes[0].isEmpty { return 0 }
-        let known: [String] = knownFurtherTargets[name]?.map(\.ownerSuffix) ?? []
-        guard ([""] + suffixes + known).contains(where: isMaintained) else { return 0 }
+        let known: [Target] = knownFurtherTargets[name] ?? []
+        guard ([""] + suffixes + known.map(\.ownerSuffix)).contains(where: isMaintained) else { return 0 }
         if let index = suffixes.firstIndex(where: { $0 == former?.suffix }) { return index }
         // An unknown owner in the place of the former one is an edit of the labels.
         let unnamed: [Int] = entries.indices.filter { knownOwners[name + suffixes[$0]] == nil && !isMaintained(suffixes[$0]) }
-        return unnamed.first { entries[$0].source == former?.job } ?? unnamed.first
+        let team: String? = knownLabels[name]?.first { $0.name == "team" }?.value
+        if former != nil, let index = unnamed.first(where: { entries[$0].label("team") == team }) { return index }
+        // If a job has lost a further target, its unknown owner continues that one.
+        let edited: [String] = known.filter { !suffixes.contains($0.ownerSuffix) }.map(\.source)
+        let others: [Int] = unnamed.filter { !edited.contains(entries[$0].source) }
+        return others.first { entries[$0].source == former?.job } ?? others.first
     }
 
     /// Whether Prometheus and all nodes run on one machine. Only then does a target's loopback address mean the same host to all of them.

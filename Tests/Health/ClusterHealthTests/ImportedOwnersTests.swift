@@ -81,6 +81,41 @@ import Testing
         #expect(Array(leader.reasons.keys) == [leader.names[job + "2"]])
     }
 
+    @Test(arguments: MaintenanceKind.allCases, ["lab", "shop"])
+    func anEditedEntryDoesNotTakeADeletedOnesPlace(kind: MaintenanceKind, team: String) throws {
+        for count in [1, 5] {
+            var leader = PlanningLeader()
+            try leader.poll(["lab", "shop"])
+            try leader.maintain(try #require(leader.names[team]), kind)
+            try leader.poll(["shop"], times: count)
+            try leader.poll(["shop"], times: 4) { $0 + "2" }
+            leader.reach(100)
+            #expect(Array(leader.reasons.keys) == (team == "lab" ? [] : ["db#icmp#shop2"]))
+        }
+    }
+
+    @Test(arguments: MaintenanceKind.allCases, ["lab", "shop", "web"])
+    func oneJobGetsASeverityForAllItsTeams(kind: MaintenanceKind, team: String) throws {
+        var leader = PlanningLeader()
+        try leader.poll(["shop", "lab", "web"], job: "all")
+        try leader.maintain(try #require(leader.names[team]), kind)
+        try leader.poll(["lab", "shop", "web"], times: 4, job: "all", severity: "warning")
+        leader.reach(100)
+        #expect(leader.names == ["shop": "db#icmp", "lab": "db#icmp#lab#warning", "web": "db#icmp#web#warning"])
+        #expect(Array(leader.reasons.keys) == [leader.names[team]])
+    }
+
+    @Test(arguments: MaintenanceKind.allCases, ["db#icmp", "db#icmp#shop"])
+    func aMaintenanceDuringARenameCountsUnderEitherName(kind: MaintenanceKind, name: String) throws {
+        var leader = PlanningLeader()
+        try leader.poll(["lab", "shop"])
+        try leader.poll(["shop"])
+        try leader.maintain(name, kind)
+        try leader.poll(["shop"], times: 5)
+        leader.reach(100)
+        #expect(leader.names == ["shop": name] && Array(leader.reasons.keys) == [name])
+    }
+
     @Test(arguments: MaintenanceKind.allCases) func anEntryWithoutATeamTakesThePlainName(kind: MaintenanceKind) throws {
         var leader = PlanningLeader()
         try leader.poll(["shop"])
@@ -101,13 +136,15 @@ extension PlanningLeader {
         zip(view.targetSet.rows, view.targetSet.targets).first { $1.name == names[team] }?.0.id
     }
 
-    /// Each job also has an address of its own, so that it never vanishes as a whole.
-    fileprivate mutating func poll(_ jobs: [String], times: Int = 1, team: (String) -> String = \.self) throws {
-        let probes = jobs.enumerated().map { ("db", $1, $0 + 1) } + ["lab", "shop", "web"].map { ("own-\($0)", $0, 1) }
-        let entries = probes.map { address, job, minutes in
+    /// Without `job`, each team has its own. Each team also has an address of its own, so that no job vanishes as a whole.
+    fileprivate mutating func poll(
+        _ teams: [String], times: Int = 1, job common: String? = nil, severity: String = "", label: (String) -> String = \.self
+    ) throws {
+        let probes = teams.enumerated().map { ("db", $1, $0 + 1) } + ["lab", "shop", "web"].map { ("own-\($0)", $0, 1) }
+        let entries = probes.map { address, team, minutes in
             """
-            {"labels":{"job":"\(job)","team":"\(team(job))"},"scrapePool":"\(job)","scrapeInterval":"\(minutes)m",\
-            "scrapeUrl":"http://box/probe?module=icmp&target=\(address)"}
+            {"labels":{"team":"\(label(team))","severity":"\(severity)"},"scrapePool":"\(common ?? team)",\
+            "scrapeInterval":"\(minutes)m","scrapeUrl":"http://box/probe?module=icmp&target=\(address)"}
             """
         }
         let response = Array(#"{"status":"success","data":{"activeTargets":[\#(entries.joined(separator: ","))]}}"#.utf8)

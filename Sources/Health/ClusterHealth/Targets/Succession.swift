@@ -152,7 +152,7 @@ extension ClusterHealthView {
             if let twin, origin == nil { renames.append((targetSet.targets[twin].name, name)) }
             // An entry that returns beside another owner's gets its own maintenance back.
             func isNeighbour(_ twin: Int) -> Bool {
-                change.removed.position(of: targetSet.rows[twin].id) == nil
+                change.removed.position(of: targetSet.rows[twin].id) == nil && change.heirs.position(of: position, by: \.index) == nil
                     && change.added[position].isOfAnotherOwner(than: targetSet.targets[twin])
             }
             let mayReturn: Bool = origin == nil && twin.map(isNeighbour) ?? true

@@ -22,7 +22,8 @@ extension TargetSet {
         let remasked: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates) { $0.outline + [$0.address] }
         let replaced: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates, by: \.outline)
         candidates.removeAll { $0.entry.isEmpty }
-        return (remasked + replaced + Candidate.takePairs(from: &candidates, by: \.entry)).sorted { $0.index < $1.index }
+        let ofSameTeam: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates) { $0.entry + [$0.team] }
+        return (remasked + replaced + ofSameTeam + Candidate.takePairs(from: &candidates, by: \.entry)).sorted { $0.index < $1.index }
     }
 }
 
@@ -32,6 +33,7 @@ private struct Candidate {
     let outline: [String]
     /// The job, plain name and probe of an import's further target. Empty for other targets.
     let entry: [String]
+    let team: String
     let address: String
     let move: Move
 
@@ -47,6 +49,7 @@ private struct Candidate {
         let probe: [String] = [target.probe.label, target.module, target.hostname, target.variant.joined(separator: "#")]
         outline = [name, Redaction.address(target.address)] + probe + probers
         entry = isFurther ? [target.source, String(target.name.dropLast(target.ownerSuffix.count))] + probe + probers : []
+        team = target.label("team") ?? ""
         address = target.address
         self.move = move
     }
