@@ -92,15 +92,18 @@ import Testing
         }
     }
 
-    @Test func aNodeReturnsToItsClusterWhateverItsFlagsSayAndIsToldHowToGetAVote() async throws {
+    @Test(arguments: [false, true])
+    func aNodeReturnsToItsClusterWhateverItsFlagsSayAndIsToldHowToGetAVote(afterAnOutage: Bool) async throws {
         try await withLiveNodes("a", "b") { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.start()
             try await b.start(["--cluster.join=\(a.members)"])
-            let before = try await status(of: b) { $0.isReady && $0.node.role == "learner" }
+            // A slow start is an outage, which ends only after the node is ready.
+            let before = try await status(of: b) { $0.isReady && $0.node.role == "learner" && $0.node.page == nil }
             try await b.stop()
+            if afterAnOutage { _ = try await status(of: a) { $0.members.last?.page != nil } }
             try await b.start(["--cluster.initial-members=b=\(b.members),c=127.0.0.1:1"])
-            let after = try await status(of: b) { $0.isReady && $0.leader?.member == "a" }
+            let after = try await status(of: b) { $0.isReady && $0.leader?.member == "a" && $0.node.page == nil }
             #expect(after.cluster == before.cluster && after.node == before.node)
             let log = try await b.log
             #expect(log.contains("returns to the cluster of a, b"), "\(log)")
