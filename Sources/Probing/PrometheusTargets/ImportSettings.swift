@@ -30,6 +30,8 @@ public struct ImportSettings: Sendable {
     private(set) var knownFurtherTargets: [String: [Target]] = [:]
     /// The `Target.ownerSuffix` and the job of the targets that are imported already, by their names.
     private(set) var knownOwners: [String: (suffix: String, job: String)] = [:]
+    /// The names of the further targets that only other servers list.
+    private var ofOtherServers: Set<String> = []
     private var maintained: MaintainedNames?
 
     public init(server: String) { self.server = server }
@@ -37,6 +39,7 @@ public struct ImportSettings: Sendable {
     /// Records the targets that are imported already, and the names that have a maintenance or a plan.
     public mutating func remember(_ view: ClusterHealthView) {
         for target in view.targetSet.targets where !target.source.isEmpty { remember(target) }
+        ofOtherServers = Set(view.targetSet.targets(importedWithout: server).filter(\.isFurther).map(\.name))
         maintained = MaintainedNames(view)
     }
 
@@ -79,9 +82,13 @@ public struct ImportSettings: Sendable {
         let unnamed: [Int] = entries.indices.filter { knownOwners[name + suffixes[$0]] == nil && !isMaintained(suffixes[$0]) }
         let team: String? = knownLabels[name]?.first { $0.name == "team" }?.value
         if former != nil, let index = unnamed.first(where: { entries[$0].label("team") == team }) { return index }
-        // If a job has lost a further target, its unknown owner continues that one.
-        let edited: [String] = known.filter { !suffixes.contains($0.ownerSuffix) }.map(\.source)
-        let others: [Int] = unnamed.filter { !edited.contains(entries[$0].source) }
+        // For each further target that a job has lost on this server, one of the job's new owners continues that target.
+        let lost: [Target] = known.filter { !suffixes.contains($0.ownerSuffix) && !ofOtherServers.contains($0.name) }
+        let gained: [Int] = unnamed + entries.indices.filter { ofOtherServers.contains(name + suffixes[$0]) }
+        let others: [Int] = unnamed.filter { index in
+            let job: String = entries[index].source
+            return gained.count { entries[$0].source == job } > lost.count { $0.source == job }
+        }
         return others.first { entries[$0].source == former?.job } ?? others.first
     }
 

@@ -67,18 +67,82 @@ import Testing
         #expect(leader.reasons["db#icmp#shop"] != nil && leader.reasons["db#icmp#web"] == nil)
     }
 
-    @Test(arguments: MaintenanceKind.allCases, ["lab", "shop"]) func anEditOfTheLabelsKeepsTheMaintenance(
-        kind: MaintenanceKind, job: String
-    )
-        throws
-    {
+    /// A step has one poll of each server. The servers in upper case have the edit.
+    private static let rollouts = [
+        ["A"], ["AB"], ["BA"], ["Ab", "AB"], ["aB", "AB"], ["Abc", "AbC", "ABC"], ["Ab", "ab"], ["aB", "ab"],
+    ]
+
+    @Test(arguments: MaintenanceKind.allCases, rollouts)
+    func anEditOfTheLabelsKeepsTheMaintenance(kind: MaintenanceKind, rollout: [String]) throws {
+        for (job, team) in [(nil, "lab"), (nil, "shop"), ("all", "lab"), ("all", "shop")] {
+            for edited in [["lab"], ["shop"], ["lab", "shop"]] {
+                func label(_ team: String, at server: Character) -> String {
+                    server.isUppercase && edited.contains(team) ? team + "2" : team
+                }
+                let story: Comment = "job \(job ?? "of each team"), \(team) is maintained, \(edited) edited"
+                var leader = PlanningLeader()
+                for server in rollout[0].lowercased().sorted() { try leader.poll(["lab", "shop"], at: server, job: job) }
+                try leader.maintain(try #require(leader.names[team]), kind)
+                for server in rollout.flatMap({ String(repeating: $0, count: 4) }) {
+                    // Only a job's name tells its entry from another one, whatever their rank is.
+                    let teams = job == nil && server.isUppercase ? ["shop", "lab"] : ["lab", "shop"]
+                    try leader.poll(teams, at: server, job: job) { label($0, at: server) }
+                }
+                leader.reach(100)
+                let last = try #require(rollout.last?.last)
+                let (lab, shop) = (label("lab", at: last), label("shop", at: last))
+                #expect(leader.names == [lab: "db#icmp", shop: "db#icmp#" + shop], story)
+                #expect(Array(leader.reasons.keys) == [leader.names[label(team, at: last)]], story)
+            }
+        }
+    }
+
+    @Test func aMaintenanceThatWasEndedDoesNotReturnWithTheSecondServersEdit() throws {
         var leader = PlanningLeader()
-        try leader.poll(["lab", "shop"])
-        try leader.maintain(try #require(leader.names[job]), kind)
-        try leader.poll(["shop", "lab"], times: 4) { $0 + "2" }
+        for server in "ab" { try leader.poll(["lab", "shop"], at: server) }
+        try leader.maintain("db#icmp#shop", .byHand)
+        try leader.poll(["lab", "shop"], at: "a") { $0 == "shop" ? "shop2" : $0 }
+        #expect(leader.reasons["db#icmp#shop2"] != nil)
+        try leader.take(.maintain(["db#icmp#shop2"], nil))
+        try leader.poll(["lab", "shop"], times: 4, at: "b") { $0 == "shop" ? "shop2" : $0 }
+        #expect(leader.reasons == [:])
+    }
+
+    @Test func anEditThatMovesAnEntryToAnotherShardKeepsItsMaintenance() throws {
+        var leader = PlanningLeader()
+        try leader.poll(["lab", "shop"], at: "a")
+        try leader.poll([], at: "b")
+        try leader.maintain("db#icmp#shop", .byHand)
+        for _ in 0..<4 {
+            try leader.poll(["lab"], at: "a")
+            try leader.poll(["shop"], at: "b") { $0 == "shop" ? "shop2" : $0 }
+        }
+        #expect(Array(leader.reasons.keys) == ["db#icmp#shop2"])
+    }
+
+    @Test(arguments: MaintenanceKind.allCases) func urlsWithDifferentSecretsSwapTheirShardsButNotTheirPlans(kind: MaintenanceKind) throws {
+        let (first, second) = ("https://db/?token%3D1", "https://db/?token%3D2")
+        var leader = PlanningLeader()
+        try leader.poll(["lab"], at: "a", module: "http_2xx", address: first)
+        let name = try #require(leader.view.targetSet.targets.first { $0.address.hasSuffix("token=1") }?.name)
+        try leader.poll(["lab"], at: "b", module: "http_2xx", address: second)
+        try leader.maintain(name, kind)
+        for _ in 0..<4 {
+            try leader.poll(["lab"], at: "a", module: "http_2xx", address: second)
+            try leader.poll(["lab"], at: "b", module: "http_2xx", address: first)
+        }
         leader.reach(100)
-        #expect(leader.names == ["lab2": "db#icmp", "shop2": "db#icmp#shop2"])
-        #expect(Array(leader.reasons.keys) == [leader.names[job + "2"]])
+        #expect(Array(leader.reasons.keys) == [name])
+    }
+
+    @Test(arguments: MaintenanceKind.allCases, [nil, "all"])
+    func anEntryThatTwoServersDeleteLeavesItsMaintenanceToNobody(kind: MaintenanceKind, job: String?) throws {
+        var leader = PlanningLeader()
+        for server in "ab" { try leader.poll(["lab", "shop", "web"], at: server, job: job) }
+        try leader.maintain("db#icmp#shop", kind)
+        for server in "abababab" { try leader.poll(["lab", "web"], at: server, job: job) }
+        leader.reach(100)
+        #expect(leader.names == ["lab": "db#icmp", "web": "db#icmp#web"] && leader.reasons == [:])
     }
 
     @Test(arguments: MaintenanceKind.allCases, ["lab", "shop"])
@@ -138,24 +202,25 @@ extension PlanningLeader {
 
     /// Without `job`, each team has its own. Each team also has an address of its own, so that no job vanishes as a whole.
     fileprivate mutating func poll(
-        _ teams: [String], times: Int = 1, job common: String? = nil, severity: String = "", label: (String) -> String = \.self
+        _ teams: [String], times: Int = 1, at server: Character = "a", job common: String? = nil, severity: String = "",
+        module: String = "icmp", address shared: String = "db", label: (String) -> String = \.self
     ) throws {
-        let probes = teams.enumerated().map { ("db", $1, $0 + 1) } + ["lab", "shop", "web"].map { ("own-\($0)", $0, 1) }
+        let probes = teams.enumerated().map { (shared, $1, $0 + 1) } + ["lab", "shop", "web"].map { ("own-\($0)", $0, 1) }
         let entries = probes.map { address, team, minutes in
             """
             {"labels":{"team":"\(label(team))","severity":"\(severity)"},"scrapePool":"\(common ?? team)",\
-            "scrapeInterval":"\(minutes)m","scrapeUrl":"http://box/probe?module=icmp&target=\(address)"}
+            "scrapeInterval":"\(minutes)m","scrapeUrl":"http://box/probe?module=\(module)&target=\(address)"}
             """
         }
         let response = Array(#"{"status":"success","data":{"activeTargets":[\#(entries.joined(separator: ","))]}}"#.utf8)
         for _ in 0..<times {
-            var settings = ImportSettings(server: "http://prometheus:9090")
+            var settings = ImportSettings(server: "http://\(server.lowercased()):9090")
             settings.relabelling = settings.relabelling.reading(status: 404, body: [])
             // A real cluster's rounds keep the view's time current.
             view.clusterTime = time
             settings.remember(view)
             let result = TargetImport(response: response, settings: settings).result
-            let poll = SourcePoll(source: "prometheus", interval: .seconds(2), result: result)
+            let poll = SourcePoll(source: settings.server, interval: .seconds(2), result: result)
             try take(.poll(SourceReport(poll, by: NodeID(1), targetSet: view.targetSet, members: view.membership)))
             reach(Double(wall.milliseconds) / 1_000 + 2)
         }

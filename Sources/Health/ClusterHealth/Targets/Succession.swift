@@ -60,8 +60,10 @@ extension TargetSet {
         return twins + change.heirs.count
     }
 
-    fileprivate func names(after change: TargetSetChange) -> [String] {
-        zip(rows, targets).filter { change.removed.position(of: $0.0.id) == nil }.map(\.1.name) + change.added.map(\.name)
+    /// - Parameter continued: the positions of targets that count as removed, ascending.
+    fileprivate func names(after change: TargetSetChange, without continued: [Int]) -> [String] {
+        rows.indices.filter { change.removed.position(of: rows[$0].id) == nil && continued.position(of: $0) == nil }
+            .map { targets[$0].name } + change.added.map(\.name)
     }
 
     fileprivate func ids(ofAdded change: TargetSetChange) -> [TargetID] {
@@ -144,6 +146,9 @@ extension ClusterHealthView {
                 change.maintained.append(TargetSetChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
+        // These heirs got their maintenance when they were added, and an operator may have ended it since. So only plans follow now.
+        let listedHeirs: [(former: Int, heir: Int)] = targetSet.listedHeirs(in: change)
+        renames += listedHeirs.map { (targetSet.targets[$0.former].name, targetSet.targets[$0.heir].name) }
         change.maintained.sort { $0.target < $1.target }
         for ((position, id), usual) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
             let name: String = change.added[position].name
@@ -164,7 +169,7 @@ extension ClusterHealthView {
             change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
         let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
-            renames, takenOver: takeovers.names, listed: targetSet.names(after: change))
+            renames, takenOver: takeovers.names, listed: targetSet.names(after: change, without: listedHeirs.map(\.former).sorted()))
         if schedule != targetSet.schedule { change.schedule = schedule }
     }
 }

@@ -25,6 +25,26 @@ extension TargetSet {
         let ofSameTeam: [TargetSetChange.Heir] = Candidate.takePairs(from: &candidates) { $0.entry + [$0.team] }
         return (remasked + replaced + ofSameTeam + Candidate.takePairs(from: &candidates, by: \.entry)).sorted { $0.index < $1.index }
     }
+
+    /// The pairs of `heirs(of:among:)` whose heir another source has added already. An edit reaches several sources one after the other,
+    /// and the former target goes only with the last of them.
+    ///
+    /// A replaced secret gives no pair here, because it looks like two targets that move between shards.
+    ///
+    /// - Returns: the positions of both targets.
+    func listedHeirs(in change: TargetSetChange) -> [(former: Int, heir: Int)] {
+        var leaving: [TargetID] = []
+        var joined: [Int] = []
+        for item in change.listings {
+            guard let position = position(of: item.target), case let before = rows[position].listing.current, before != 0 else { continue }
+            if item.listing.current == 0 { leaving.append(item.target) }
+            if item.listing.current & ~before != 0 { joined.append(position) }
+        }
+        return heirs(of: leaving, among: joined.map { targets[$0] }).compactMap { heir in
+            guard let former = position(of: heir.predecessor) else { return nil }
+            return targets[former].hasSameProbe(as: targets[joined[heir.index]]) ? (former, joined[heir.index]) : nil
+        }
+    }
 }
 
 /// A target that a change removes or adds. It has a secret or a mask in its name, or it is an import's further target.
