@@ -97,6 +97,15 @@ import Testing
         }
     }
 
+    @Test(arguments: ["a", "ab"]) func theRecordIsToldWhichEntryWasEdited(servers: String) throws {
+        var leader = PlanningLeader()
+        for server in servers { try leader.poll(["lab", "shop"], at: server) }
+        let old = leader.view
+        try leader.poll(["lab", "shop"]) { $0 == "shop" ? "shop2" : $0 }
+        let pairs = leader.view.twins(since: old).map { [old.targetSet.targets[$0.old].name, leader.view.targetSet.targets[$0.new].name] }
+        #expect(pairs.contains(["db#icmp#shop", "db#icmp#shop2"]), "\(pairs)")
+    }
+
     @Test func aMaintenanceThatWasEndedDoesNotReturnWithTheSecondServersEdit() throws {
         var leader = PlanningLeader()
         for server in "ab" { try leader.poll(["lab", "shop"], at: server) }

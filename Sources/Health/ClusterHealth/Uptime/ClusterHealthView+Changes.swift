@@ -10,7 +10,12 @@ extension ClusterHealthView {
         var change: TargetSetChange = TargetSetChange()
         change.added = added.map { targetSet.targets[$0] }
         change.removed = old.targetSet.rows.map(\.id).filter { targetSet.position(of: $0) == nil }
-        change.heirs = old.targetSet.heirs(of: change.removed, among: change.added)
+        // An imported predecessor is not removed while another source lists it.
+        let unlisted: [TargetID] = old.targetSet.rows.filter { row in
+            let sources: UInt8 = targetSet.position(of: row.id).map { targetSet.rows[$0].listing.current } ?? 0
+            return sources != 0 && row.listing.current & ~sources != 0
+        }.map(\.id)
+        change.heirs = old.targetSet.heirs(of: change.removed + unlisted, among: change.added)
         let succession: Succession = Succession(old.targetSet, change, at: clusterTime)
         return added.compactMap { position in
             guard let twin = succession.twin(of: UInt64(targetSet.rows[position].id.rawValue)) else { return nil }
