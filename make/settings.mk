@@ -5,7 +5,7 @@ BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre
 LICENSE_PACKAGES := libicu-dev libuuid1
 TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsprogs mount procps tzdata
 TEST_PACKAGES  += dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
-TEST_PACKAGES  += conntrack protobuf-compiler libfaketime zsh fish patch
+TEST_PACKAGES  += conntrack protobuf-compiler zsh fish patch
 
 # Less work for the compiler: one job for each module instead of two, and no checks of its own intermediate code.
 LEAN_SWIFTC := -use-ld=lld -no-emit-module-separately-wmo -Xfrontend -sil-verify-none -Xfrontend -disable-llvm-verify

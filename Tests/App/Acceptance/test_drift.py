@@ -3,11 +3,11 @@
 import json
 import re
 import subprocess
-from pathlib import Path
 
 import pytest
 
 from alertmanagers import HURRIED, Alertmanager, Webhook
+from preload import shifted_clock
 from programs import Cluster, eventually, fetch
 
 PASSWORD = "basic_auth_users: {alice: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}"
@@ -15,9 +15,7 @@ PASSWORD = "basic_auth_users: {alice: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdn
 
 def run_last_year(directory, *command):
     """A certificate that is new and expires soon would count as short-lived."""
-    [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    subprocess.run(["env", f"LD_PRELOAD={library}", "FAKETIME=-365d", "FAKETIME_DONT_FAKE_MONOTONIC=1", *command],
-                   cwd=directory, check=True, capture_output=True)
+    subprocess.run([*shifted_clock(directory, -365 * 86400), *command], cwd=directory, check=True, capture_output=True)
 
 
 def issue(directory, name, days):

@@ -13,6 +13,7 @@ from datetime import datetime
 from pathlib import Path
 
 import pytest
+from preload import shifted_clock
 from programs import ROOT, eventually, fetch, samples, start
 
 DATA = Path(__file__).with_name("release-0.3.0")
@@ -25,8 +26,7 @@ SOON_AFTER = datetime.fromisoformat("2026-12-28T07:00:00Z")
 @pytest.fixture
 def start_node(network, cleanup, tmp_path, binary):
     """In a network namespace, because the stores name their ports."""
-    [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    clock = [f"LD_PRELOAD={library}", f"FAKETIME={SOON_AFTER.timestamp() - time.time():+.0f}", "FAKETIME_DONT_FAKE_MONOTONIC=1"]
+    clock = shifted_clock(tmp_path, SOON_AFTER.timestamp() - time.time())
     (tmp_path / "modules.yml").write_text("modules: {port: {prober: tcp, timeout: 2s}}")
     cleanup.enter_context(socket.create_server(("127.0.0.1", 8001), backlog=4096))
     # With the long `down-after`, a member that starts late adds no transition.

@@ -7,7 +7,8 @@ from pathlib import Path
 def preloaded(source, directory):
     """Compiles `source` into `directory`, and returns the words that start a command with it."""
     library = directory / f"{source.stem}.so"
-    subprocess.run(["clang", "-shared", "-fPIC", "-O", "-o", library, source], check=True)
+    if not library.exists():
+        subprocess.run(["clang", "-shared", "-fPIC", "-O", "-o", library, source], check=True)
     return ["env", f"LD_PRELOAD={library}"]
 
 
@@ -15,6 +16,12 @@ def shifting_clocks(directory):
     """A launcher for a `Cluster` in `directory`, whose nodes' wall clocks `set_clocks` can move."""
     words = preloaded(Path(__file__).with_name("shifted_clock.c"), directory)
     return lambda name: [*words, f"CLOCK_FILE={name}.clock"]
+
+
+def shifted_clock(directory, seconds):
+    """The words that start a command in `directory` with a wall clock that is so many seconds ahead."""
+    set_clocks(directory, ["shifted"], seconds)
+    return shifting_clocks(directory)("shifted")
 
 
 def set_clocks(directory, names, seconds):

@@ -1,8 +1,9 @@
-// The wall clock is ahead by the seconds in the file that CLOCK_FILE names. Under libfaketime, a node's periodic tasks would stop.
+// The wall clock is ahead by the seconds in the file that CLOCK_FILE names. No other clock moves, so a node's timers run as usual.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -22,4 +23,12 @@ time_t time(time_t *result) {
     if (clock_gettime(CLOCK_REALTIME, &now) != 0) return -1;
     if (result != NULL) *result = now.tv_sec;
     return now.tv_sec;
+}
+
+int gettimeofday(struct timeval *restrict result, void *restrict zone) {
+    (void)zone;
+    struct timespec now;
+    if (clock_gettime(CLOCK_REALTIME, &now) != 0) return -1;
+    *result = (struct timeval){.tv_sec = now.tv_sec, .tv_usec = now.tv_nsec / 1000};
+    return 0;
 }

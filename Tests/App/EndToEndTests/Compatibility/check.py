@@ -7,9 +7,11 @@ import sys
 import tempfile
 from pathlib import Path
 
-import command_line
-from cluster import Cluster
-from program import Program
+sys.path.append(str(Path(__file__).resolve().parents[3] / "Support/Python"))
+
+import command_line  # noqa: E402
+from cluster import Cluster  # noqa: E402
+from program import Program  # noqa: E402
 
 
 def rule_names(directory: Path) -> set[str]:

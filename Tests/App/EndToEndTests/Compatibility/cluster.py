@@ -9,9 +9,9 @@ import socket
 import time
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import responses
+from preload import shifted_clock
 from program import HANG_SECONDS, Program
 from source import Source
 
@@ -95,8 +95,7 @@ class Cluster:
     def write_files(self) -> None:
         directory = self.program.directory
         # Certificates of 90 days, with ten of them left.
-        [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-        past = {"LD_PRELOAD": str(library), "FAKETIME": "-80d", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        past = dict(word.split("=", 1) for word in shifted_clock(directory, -80 * 86400)[1:])
         self.program.run("certificates", "create-authority", **past).check_returncode()
         for name in "abcd":
             self.program.run("certificates", "issue", name, "--address", HOST, "--days=90", **past).check_returncode()
