@@ -8,7 +8,7 @@ test-repairs test-package test-nights test-waits test-large test-fallbacks test-
 test-stores test-receivers test-upgrade: QUORUM_STRICT := 1
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= c6e35d3e
+FORMER ?= f5673994
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.

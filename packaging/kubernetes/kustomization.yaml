@@ -12,7 +12,7 @@ resources:
 images:
   - name: quorum-exporter
     newName: registry.example/quorum-exporter
-    newTag: 2.1.0
+    newTag: 2.2.0
 
 patches:
   # A pod starts while the registry is away, as after a power cut. Remove this patch if your tag moves, as `latest` does.

@@ -3,7 +3,7 @@ import CCommit
 /// The version of this program, and how it was built.
 public enum BuildInfo {
     /// The version without the commit.
-    public static let release = "2.1.0"
+    public static let release = "2.2.0"
 
     /// The commit of the build, such as `ace37b2`, or `ace37b2.dirty` with uncommitted changes. Empty if the commit is unknown.
     public static let commit = unsafe String(cString: quorum_commit())

@@ -23,9 +23,8 @@ public enum FeatureLevel {
     /// From this level on, probers apply labels such as `quorum_status`. Below it, they are ordinary labels.
     public static let checks: UInt32 = 6
 
-    /// The level of version 2.0.0. Nodes below it are refused. It must never become `TargetSet.requiredLevel`, which is stored and selects
-    /// the store's format.
-    public static let oldestPeer: UInt32 = 12
+    /// The level of version 2.1.0. Nodes below it are refused.
+    public static let oldestPeer: UInt32 = 13
 
     /// The level of version 2.1.0. From this level on, voters tell the leader their clocks. No log entry requires this level.
     public static let majorityTime: UInt32 = 13

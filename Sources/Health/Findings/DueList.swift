@@ -71,9 +71,8 @@ public struct DueList: Sendable {
             let pages: Bool = outage.page != nil || firesAlready(DueAlert.serverDown, status.name, outage)
             if pages { paging.append(item.position) }
             guard pages || listsWaitingPages else { continue }
-            let isMasked: Bool = !pages && reading.view.member(below: FeatureLevel.presentNames) == nil
             let page: Outage.Page =
-                outage.page ?? Outage.Page(of: status.target, since: outage.since, dueAt: outage.since, isMasked: isMasked)
+                outage.page ?? Outage.Page(of: status.target, since: outage.since, dueAt: outage.since, isMasked: !pages)
             targets.append(TargetDown(item: item, target: status.published, title: status.title, page: page))
         }
         listMissingData(reading, isProbed: isProbed)

@@ -146,13 +146,12 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "The response times of \(subject) are not stored.",
                 advice: "The monitoring is not affected. Make room on its disk, or check response-times.sqlite.",
-                inquiry: "The node's log has the cause.", postedFrom: FeatureLevel.responseTimes, lingeringSeconds: 30,
-                explainedBy: [.diskLow])
+                inquiry: "The node's log has the cause.", lingeringSeconds: 30, explainedBy: [.diskLow])
         case .responseTimesDamaged:
             FindingRow(
                 scope: .member, title: "The earlier response times of \(subject) are lost, because their file was damaged.",
                 advice: "The monitoring is not affected. Check its disk, and delete response-times.sqlite.damaged.",
-                postedFrom: FeatureLevel.responseTimes, lingeringSeconds: 30)
+                lingeringSeconds: 30)
         case .certificateExpiring:
             FindingRow(
                 scope: .member, title: "A certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",

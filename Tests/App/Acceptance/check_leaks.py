@@ -105,7 +105,7 @@ class Site:
         self.web, self.cluster, unused = free_addresses(3)
         self.hello = framed(hello=dict(
             protocol_version=1, cluster_name=CLUSTER, member_name="guest", incarnation=1, boot=1, kind=1, listen_address=unused,
-            feature_level=12))
+            feature_level=13))
         self.target = stack.enter_context(socket.create_server((HOST, 0)))
         self.target.settimeout(HANG_SECONDS)
         (directory / "web.yml").write_text(json.dumps({"tls_server_config": {

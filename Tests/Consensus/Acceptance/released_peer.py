@@ -185,7 +185,7 @@ class Peer:
 
     def hello(self, **changes):
         return dict(protocol_version=1, cluster_name=CLUSTER, member_name=self.name, incarnation=self.id, boot=self.id, kind=1,
-                    program_version="2.0.0", listen_address=self.address, feature_level=12) | changes
+                    program_version="2.1.0", listen_address=self.address, feature_level=13) | changes
 
     def context(self, protocol):
         if not self.version:

@@ -199,7 +199,7 @@ def test_the_dialler_greets_first_and_pongs_travel_on_the_other_connection(node,
     for hello in guest.greet(node.address), guest.answer():
         assert (hello.protocol_version, hello.cluster_name, hello.member_name, hello.kind) == (1, CLUSTER, "b", 1)
         assert (hello.listen_address, hello.telemetry_path, hello.voters) == (node.address, "/metrics", [hello.incarnation])
-        assert hello.bootstrapped and hello.HasField("cluster_id") and hello.feature_level >= 12
+        assert hello.bootstrapped and hello.HasField("cluster_id") and hello.feature_level >= 13
     guest.ping()
     guest.dialled.send(rejection=dict(reason=STOPPING))
     assert guest.dialled.rest() == []

@@ -356,19 +356,4 @@ extension ClusterHealthView {
             #expect(site.maintained == maintained)
         }
     }
-
-    @Test func `a round corrects no gap while a member runs the former version`() throws {
-        let site = try Site()
-        var view = site.view
-        func next() -> HealthRound {
-            var round = HealthRound(
-                clusterTime: view.clusterTime ?? ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: site.cluster.wall + day),
-                ruleVersion: 0, settings: VerdictSettings())
-            round.followWallTime(after: view, isGapMeasured: false)
-            return round
-        }
-        #expect(next().clockChange == .uncertainGap)
-        view.rows[NodeID(3)]?.sample?.featureLevel = FeatureLevel.majorityTime - 1
-        #expect(next().clockChange == nil)
-    }
 }

@@ -5,7 +5,7 @@ import Testing
 @testable import Findings
 
 @Suite struct FindingLevelTests {
-    @Test(arguments: [FeatureLevel.oldestPeer, FeatureLevel.own]) func aNewKindIsPostedOnlyWhileAllMembersKnowIt(level: UInt32) {
+    @Test(arguments: [FeatureLevel.own, FeatureLevel.own + 1]) func aNewKindIsPostedOnlyWhileAllMembersKnowIt(level: UInt32) {
         var member = MemberRow(name: "a", role: .voter, address: "a:10311", webURL: "")
         member.sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
         var rows = NodeMap<MemberRow>()
@@ -17,9 +17,10 @@ import Testing
             links: NodeMap<ObserverReport>(), targetSet: TargetSet())
         #expect(Finding(.secretPublished).row.isPosted(in: view))
 
-        let row: FindingRow = Finding(.responseTimesDamaged, of: "a").row
+        var row: FindingRow = Finding(.responseTimesDamaged, of: "a").row
+        row.postedFrom = FeatureLevel.own + 1
         let posting = DueAlert.Posting(isOptional: true, level: row.postedFrom)
-        let isKnown: Bool = level > FeatureLevel.oldestPeer
+        let isKnown: Bool = level > FeatureLevel.own
         #expect(row.isPosted(in: view) == isKnown)
         #expect(posting.applies(in: view, sendsWarnings: true) == isKnown)
     }

@@ -15,7 +15,7 @@ struct OutageWorld {
     var restsOnProbes = true
     /// False for rounds as old stores have them.
     var appliesOwnHolds: Bool = true
-    /// False while a member runs version 2.0.
+    /// False in the rounds that version 2.0 has stored.
     var masksPages = true
     /// Whether the probers confirm each state as soon as a page asks for that.
     var answers = true

@@ -21,28 +21,26 @@ import Testing
         #expect(cluster.view.targetSet.requiredLevel == next)
     }
 
-    @Test(arguments: ["", "job"]) func `a header that an old version stored waits for all members, unless it is imported`(source: String) {
+    @Test(arguments: ["", "job"]) func `a header that an old version stored raises the level, unless it is imported`(source: String) {
         var target = Target(name: "w", address: "http://w/", probe: .http, labels: [Target.Label(name: "quorum_headers", value: "A: b")])
         target.source = source
         var cluster = TargetSetFixture(targets: 0)
         var part = TargetSetRound(change: TargetSetChange())
         part.change?.added = [target]
         part.requiredLevel = FeatureLevel.checks
-        cluster.level = FeatureLevel.requests - 1
         cluster.apply(part)
-        #expect(cluster.view.dueLevel == nil && cluster.view.targetSet.asProbed(target).hasChecks == !source.isEmpty)
+        #expect(cluster.view.targetSet.asProbed(target).hasChecks == !source.isEmpty)
         #expect(PublishedTarget(target).labels.map(\.value) == ["xxxxx"] && target.label("quorum-headers") == "xxxxx")
-        cluster.level = FeatureLevel.requests
-        cluster.apply(nil)
         #expect(cluster.view.dueLevel == (source.isEmpty ? FeatureLevel.requests : nil))
     }
 
-    @Test(arguments: 0...FeatureLevel.own) func `the last sample of an old store holds nothing back that every peer knows`(level: UInt32) {
+    @Test(arguments: 0...FeatureLevel.own + 1)
+    func `the last sample of an old store holds nothing back that every peer knows`(level: UInt32) {
         var cluster = TargetSetFixture(targets: 3)
         let wall = WallTime(milliseconds: 0)
         var round = HealthRound(clusterTime: ClusterTime(milliseconds: 0), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
         round.samples[NodeID(2)] = HealthSample(measuredAt: wall, version: "", featureLevel: 0)
         _ = cluster.view.apply(round)
-        #expect(cluster.view.member(below: level) == (level > 12 ? "m2" : nil))
+        #expect(cluster.view.member(below: level) == (level > 13 ? "m2" : nil))
     }
 }

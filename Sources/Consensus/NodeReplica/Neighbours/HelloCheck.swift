@@ -85,8 +85,8 @@ struct HelloCheck {
             return Refusal(
                 cause: .protocolVersion,
                 text: """
-                    \(old) runs version \(hello.programVersion), and \(new) runs \(own.programVersion), which needs 2.0.0 or later on all \
-                    nodes. If most voters run a version before 2.0.0, install 2.0.0 on \(new) first, and then on the others, one at a \
+                    \(old) runs version \(hello.programVersion), and \(new) runs \(own.programVersion), which needs 2.1.0 or later on all \
+                    nodes. If most voters run a version before 2.1.0, install 2.1.0 on \(new) first, and then on the others, one at a \
                     time. Otherwise upgrade \(old). Or stop all nodes, and upgrade them together. Their data is kept
                     """)
         }

@@ -147,7 +147,7 @@ extension Node {
     }
 
     /// Also asks the leader's hello, because the view may lack the sample of a leader that has just started, or have the one from before
-    /// its downgrade. A leader of version 2.0 would take the label `quorum_headers` for an ordinary one, and publish it.
+    /// its downgrade. An older leader would take a new check label for an ordinary one, and publish it.
     private func levelRefusal(of change: TargetSetCommand, by leader: NodeID) -> TargetSetRefusal? {
         let level: UInt32 = min(change.awaitedLevel, FeatureLevel.own)
         let older: Hello? = (neighbours.responding + neighbours.senders).first { $0.incarnation == leader && $0.featureLevel < level }

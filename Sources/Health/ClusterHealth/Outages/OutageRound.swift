@@ -14,8 +14,8 @@ public struct OutageRound: Equatable, Sendable {
     public var restsOnProbes: Bool = true
     /// Whether the targets' `OwnHolds` apply. It is false only in old stores.
     public var appliesOwnHolds: Bool = true
-    /// Whether all members have `FeatureLevel.presentNames`. A page that becomes due then stores its address masked, and an open page keeps
-    /// a label in which only a mask changes.
+    /// Whether a page that becomes due stores its address masked, and an open page keeps a label in which only a mask changes. It is false
+    /// only in old stores.
     public var masksPages: Bool = false
     /// The targets whose `Inquiry` most probers have responded to, ascending.
     public var responded: [TargetID] = []

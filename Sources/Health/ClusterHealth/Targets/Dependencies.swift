@@ -93,8 +93,8 @@ extension Target {
 
     /// Whether this target is imported, and its `text` masks a secret that version 2.0 leaves in `other`.
     ///
-    /// Version 2.0 finds a parent only by its exact name, and all replicas must find the same parents. An import masks such a secret only
-    /// once all members have `FeatureLevel.presentNames`, whereas an edit of a list can do so at any time.
+    /// Such a mask finds a parent only for an imported target. That must not change, because all replicas must find the same parents,
+    /// also those of the last release.
     fileprivate func hasImported(_ text: String, asNewMaskOf other: String) -> Bool {
         !source.isEmpty && MaskedName(other)?.text() == text && MaskedName(other, rule: .former) == nil
     }

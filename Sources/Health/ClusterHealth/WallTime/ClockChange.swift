@@ -1,8 +1,7 @@
 import RaftCore
 
 /// What a round says about its wall time, if that does not simply continue the previous round's. It tells the history which gaps to correct
-/// (`UncertainGaps`). A leader uses it only if all members have `FeatureLevel.majorityTime`, so that all histories stay alike. The raw
-/// values are stored.
+/// (`UncertainGaps`). The raw values are stored.
 public enum ClockChange: UInt32, CaseIterable, Sendable {
     /// Only the wall clocks can tell how much time has passed since the previous round, as after a restart of all nodes.
     case uncertainGap = 1
@@ -28,7 +27,6 @@ extension HealthRound {
         var dates: MaintenanceDates = view.maintenanceDates
         dates.update(for: self, after: view, jump: jump, hasStopped: !isGapMeasured || unwatched != nil)
         if dates != view.maintenanceDates { maintenanceDates = dates }
-        guard view.member(below: FeatureLevel.majorityTime) == nil else { return }
         if !isGapMeasured || (jump < Self.suspectStepMilliseconds && view.maintenanceDates.jumpedAt == nil) {
             clockChange = .uncertainGap
         } else if abs(jump) > UptimeHistory.longestLeaderChange || unwatched != nil {
