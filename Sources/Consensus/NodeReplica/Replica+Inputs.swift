@@ -6,15 +6,14 @@ extension Replica {
         contact(sender, roundTrip: nil)
         if case .heartbeatReply(let reply) = message.body, message.term == raft.currentTerm, raft.isLeader, isMember(sender) {
             let sentAt: MonotonicInstant? = heartbeats.responded(round: reply.round, by: sender, at: now, counters: &counters)
-            // A member of version 2.0 sends no clock, and supports its leader's.
-            wallClock.heard(health?.clock ?? ClockReport(own: moment.wall), from: sender, sentAt: sentAt, at: now)
+            if let clock = health?.clock { wallClock.heard(clock, from: sender, sentAt: sentAt, at: now) }
             if let health { note(health, of: sender) }
         }
         raft.receive(message, from: sender, now: now)
         if case .heartbeat = message.body, message.term == raft.currentTerm {
             age.heardLeader(in: message.term)
             told(health?.tolerance)
-            wallClock.told(health?.clock, at: now, own: moment.wall)
+            if let clock = health?.clock { wallClock.told(clock, at: now, own: moment.wall) }
         }
         if let digest = health?.digest { take(digest, of: message, from: sender) }
         if let news = health?.history, message.term == raft.currentTerm, raft.isLeader ? isMember(sender) : raft.currentLeader == sender {

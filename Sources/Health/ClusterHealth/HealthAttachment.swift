@@ -16,7 +16,7 @@ public struct HealthAttachment: Equatable, Sendable {
     public var tolerance: FailureTolerance?
     /// In a heartbeat: the member whose turn it is to upload a long target list to the leader.
     public var uploader: NodeID?
-    /// The sender's clock, and the cluster's wall time. Nil from a member of version 2.0.
+    /// The sender's clock, and the cluster's wall time.
     public var clock: ClockReport?
 
     public init(

@@ -245,7 +245,8 @@ class Peer:
                 case "ping":
                     self.dialled.send(pong=dict(sequence=frame.ping.sequence, echoed_nanoseconds=frame.ping.sent_nanoseconds))
                 case "heartbeat":
-                    self.dialled.send(raft=dict(term=raft.term, heartbeat_reply=dict(round=raft.heartbeat.round)))
+                    health = dict(clock=dict(own_milliseconds=time.time_ns() // 1_000_000))
+                    self.dialled.send(raft=dict(term=raft.term, heartbeat_reply=dict(round=raft.heartbeat.round), health=health))
                 case "append":
                     stored = dict(match=raft.append.previous_index + len(raft.append.entries))
                     self.dialled.send(raft=dict(term=raft.term, append_reply=dict(accepted=stored)))

@@ -230,10 +230,10 @@ extension Frame {
 
     /// The answer of a follower that has everything.
     fileprivate var answer: Frame? {
-        guard case .raft(let message, _) = self else { return nil }
+        guard case .raft(let message, let health) = self else { return nil }
         switch message.body {
         case .heartbeat(let heartbeat):
-            return .raft(Message(term: message.term, body: .heartbeatReply(HeartbeatReply(round: heartbeat.round))), nil)
+            return .raft(Message(term: message.term, body: .heartbeatReply(HeartbeatReply(round: heartbeat.round))), health?.onlyClock)
         case .append(let request):
             let last = LogIndex(request.previousIndex.rawValue + UInt64(request.entries.count))
             return .raft(Message(term: message.term, body: .appendReply(.accepted(match: last))), nil)

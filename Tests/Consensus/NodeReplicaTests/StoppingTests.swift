@@ -78,7 +78,7 @@ import WireFormat
 extension Frame {
     /// The answer of a voter that has everything and elects whoever asks; nil for an order to take over.
     fileprivate var reply: Frame? {
-        guard case .raft(let message, _) = self else { return nil }
+        guard case .raft(let message, let health) = self else { return nil }
         let body: Message.Body
         switch message.body {
         case .preVoteRequest: body = .preVoteReply(VoteReply())
@@ -88,6 +88,6 @@ extension Frame {
             body = .appendReply(.accepted(match: LogIndex(request.previousIndex.rawValue + UInt64(request.entries.count))))
         default: return nil
         }
-        return .raft(Message(term: message.term, body: body), nil)
+        return .raft(Message(term: message.term, body: body), health?.onlyClock)
     }
 }

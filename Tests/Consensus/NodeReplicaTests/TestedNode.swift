@@ -115,3 +115,12 @@ extension [NodeEffect] {
         frames(to: node).compactMap { if case .joinReply(let reply) = $0 { reply } else { nil } }
     }
 }
+
+extension HealthAttachment {
+    /// What a follower whose clock agrees attaches to its reply to this heartbeat.
+    var onlyClock: HealthAttachment {
+        var reply = HealthAttachment()
+        reply.clock = clock
+        return reply
+    }
+}

@@ -312,17 +312,6 @@ extension ClusterHealthView {
         #expect(site.error == 0 && abs(site.history.noData - hour) < minute)
     }
 
-    @Test func `a follower of the former version does not lead by its own clock`() {
-        var clock = MajorityClock()
-        let now = MonotonicInstant(nanoseconds: 0)
-        let (right, own) = (WallTime(milliseconds: 100 * day), WallTime(milliseconds: 140 * day))
-        clock.told(nil, at: now, own: own)
-        clock.startedLeading()
-        clock.heard(ClockReport(own: right, agreed: right, isGuess: true), from: NodeID(2), sentAt: now, at: now)
-        clock.decide(voters: [NodeID(1), NodeID(2), NodeID(3)], leader: NodeID(1), own: own, lastRound: right, at: now)
-        #expect(clock.agreed?.time(at: now, own: own) == right)
-    }
-
     @Test(arguments: [2 * hour, 365 * day]) func `a clock that was ahead from the start hides no later power cut`(ahead: Int64) throws {
         var site = try Site(voters: 1)
         site.cutPower(for: 0)

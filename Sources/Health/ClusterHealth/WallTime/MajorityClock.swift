@@ -19,8 +19,6 @@ public struct MajorityClock: Equatable, Sendable {
     private var readings: NodeMap<Reading> = NodeMap()
     /// On a follower, since when the leader's heartbeats have been behind `agreed`.
     private var behindSince: MonotonicInstant?
-    /// Whether `agreed` is only this node's own clock, because the leader tells no time.
-    private var isOwn: Bool = false
     /// On a leader that has guessed the time, the offset of the last round before the guess. No right clock is before it.
     private var earliestOffset: Int64?
 
@@ -63,13 +61,7 @@ public struct MajorityClock: Equatable, Sendable {
     // MARK: A follower
 
     /// Takes the time from a heartbeat.
-    ///
-    /// - Parameter report: nil from a leader of version 2.0, under which each node goes by its own clock.
-    public mutating func told(_ report: ClockReport?, at now: MonotonicInstant, own: WallTime) {
-        guard let report else {
-            isOwn = true
-            return agreed = AgreedTime(own, at: now, isGuess: true)
-        }
+    public mutating func told(_ report: ClockReport, at now: MonotonicInstant, own: WallTime) {
         guard let time = report.agreed, !report.isGuess || agreed?.isGuess != false else { return }
         let told: AgreedTime = AgreedTime(time, at: now, isGuess: report.isGuess)
         let isBehind: Bool = told.offset < (agreed ?? told).offset - AgreedTime.ownClockMilliseconds
@@ -79,7 +71,6 @@ public struct MajorityClock: Equatable, Sendable {
             guard now - since >= Self.backlog else { return }
         }
         behindSince = nil
-        isOwn = false
         agreed = told
     }
 
@@ -88,7 +79,6 @@ public struct MajorityClock: Equatable, Sendable {
     public mutating func startedLeading() {
         readings = NodeMap()
         earliestOffset = nil
-        if exchange(&isOwn, with: false) { agreed = nil }
     }
 
     /// Takes a member's clock from its reply to a heartbeat. A member that knows the time also tells it to a leader that has just started.
