@@ -22,7 +22,7 @@ package enum HeldListCheck {
             let reading: LoadedTargets = try files.read()
             let targetSet: TargetSet = state.view.targetSet
             var records: FileRecords = FileRecords(storagePath: configuration.storagePath)
-            let situation: FileSituation = FileSituation(of: own, in: state.view, leader: nil)
+            let situation: FileSituation = FileSituation(of: own, in: state.view)
             guard let changes = records.decide(about: reading, situation, targetSet).held else { return nil }
             let held: HeldList = HeldList(
                 changes, files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list), isReadOnly: files.hasReadOnlyFile())

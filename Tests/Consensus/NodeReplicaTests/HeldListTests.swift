@@ -58,15 +58,15 @@ import WireFormat
         #expect(node.tested.node.published.view.targetSet.events.filter { $0.kind == .list }.map(\.removed) == [0, 0, 59])
     }
 
-    /// What a follower sends for an edit that gives it the first list, or that makes a list other than its files active.
-    private func commands(isBehind: Bool = false, leaderLevel: UInt32, isWhole: Bool) throws -> [TargetSetCommand] {
+    /// What a follower sends for an edit that makes a list other than its files active.
+    private func commands(isBehind: Bool) throws -> [TargetSetCommand] {
         let leader: Membership.Member = Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: "")
         let members: Membership = Membership(clusterID: TestedNode.clusterID, members: [leader, TestedNode.own])
         var tested: TestedNode = try TestedNode(stored: [members])
         let connection: ConnectionID = tested.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
         var round: HealthRound = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: leaderLevel)
+        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "")
         let entry: LogEntry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
         let append: AppendRequest = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
         tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
@@ -74,7 +74,7 @@ import WireFormat
         let heartbeat: Message = Message(term: Term(2), body: .heartbeat(Heartbeat(commit: LogIndex(2), round: 1)))
         tested.take(.network(.frame(.raft(heartbeat, health), on: connection)))
         let list: TargetList = Self.list(0..<1)
-        let file = TargetSetChange.File(node: TestedNode.own.id, digest: Self.list(0..<(isWhole ? 1 : 2)).digest)
+        let file = TargetSetChange.File(node: TestedNode.own.id, digest: Self.list(0..<2).digest)
         let basis: UInt64 = tested.node.published.view.targetSet.basis(for: file.node)
         let edit: ListEdit = ListEdit(file: file, name: "a", basis: basis, result: list.digest, list: list)
         return tested.take(.ownEdit(edit)).frames(to: leader.id).compactMap {
@@ -83,12 +83,7 @@ import WireFormat
     }
 
     @Test(arguments: [true, false]) func aFollowerThatIsBehindKeepsItsListToItself(isBehind: Bool) throws {
-        let sent: [TargetSetCommand] = try commands(isBehind: isBehind, leaderLevel: FeatureLevel.own, isWhole: false)
+        let sent: [TargetSetCommand] = try commands(isBehind: isBehind)
         #expect(sent.map { if case .edit(let edit) = $0 { edit.list == nil } else { false } } == (isBehind ? [] : [true]))
-    }
-
-    @Test(arguments: [true, false]) func anOldLeaderIsOfferedOnlyTheWholeListOfTheFiles(isWhole: Bool) throws {
-        let sent: [TargetSetCommand] = try commands(leaderLevel: FeatureLevel.listEdits - 1, isWhole: isWhole)
-        #expect(sent == (isWhole ? [.offer(Self.list(0..<1).digest, of: TestedNode.own.id)] : []))
     }
 }

@@ -10,7 +10,6 @@ import RaftCore
 struct Deployment {
     var cluster: TargetSetFixture
     var machines: [Machine]
-    var leaderLevel: UInt32 = FeatureLevel.own
     var maximumTargets: Int = TargetList.maximumTargets
 
     struct Machine {
@@ -104,13 +103,13 @@ struct Deployment {
         guard machines[member].isRunning, let file = machines[member].file else { return nil }
         var view = cluster.view
         for (id, machine) in zip(cluster.voters, machines) {
-            var sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: leaderLevel)
+            var sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "")
             sample.setup.hasTargetFiles = machine.file != nil
             view.rows[id]?.sample = sample
             view.rows[id]?.isUp = machine.isRunning
             view.rows[id]?.reachableSince = nil
         }
-        var situation = FileSituation(of: cluster.voters[member], in: view, leader: cluster.voters[(member + 1) % machines.count])
+        var situation = FileSituation(of: cluster.voters[member], in: view)
         situation.maximumTargets = maximumTargets
         if let decision = machines[member].decision, let decided = machines[member].decided, decided == (file, situation) {
             return decision.edit
@@ -123,7 +122,6 @@ struct Deployment {
 
     mutating func send(_ edit: ListEdit) throws {
         cluster.pass(seconds: 1)
-        guard leaderLevel < FeatureLevel.listEdits, let list = edit.list else { return _ = try cluster.change(.edit(edit)) }
-        try cluster.change(.file(list, of: edit.file.node, name: edit.name))
+        try cluster.change(.edit(edit))
     }
 }

@@ -418,17 +418,6 @@ import Testing
         #expect(site.active == (wasActive ? "ae" : "abcd"))
     }
 
-    @Test func `an old leader gets only whole lists, and the next leader gets the rest`() throws {
-        var site = try Deployment()
-        site.leaderLevel = FeatureLevel.listEdits - 1
-        try site.write("abd", to: 0)
-        try site.write("abce", to: 1)
-        #expect(site.active == "abd" && site.held[1] == "-d +c +e")
-        site.leaderLevel = FeatureLevel.listEdits
-        try site.settle()
-        #expect(site.active == "abde" && site.held[1] == "")
-    }
-
     @Test func `an edit that was worked out from another list changes nothing`() throws {
         var site = try Deployment()
         site.machines[0].file = FileReading(Deployment.list("a"))

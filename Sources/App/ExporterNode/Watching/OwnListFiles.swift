@@ -130,7 +130,7 @@ final class OwnListFiles: Sendable {
     ///
     /// - Throws: if the records cannot be stored. The decision holds anyway.
     func settle(in snapshot: ReplicaSnapshot) throws {
-        let situation: FileSituation = FileSituation(of: snapshot.status.id, in: snapshot.view, leader: snapshot.status.leader)
+        let situation: FileSituation = FileSituation(of: snapshot.status.id, in: snapshot.view)
         guard let reading = state.withLock({ $0.settled == situation ? nil : $0.reading }) else { return }
         let targetSet: TargetSet = snapshot.view.targetSet
         let list: TargetList = records.withLock { $0.list(from: reading, of: situation.node, in: targetSet) }

@@ -90,8 +90,6 @@ struct OwnList: Equatable, Sendable {
             let reason: String = "this node's target files now select other modules, but are unchanged, so the newer list stays active"
             return exchange(&isHoldLogged, with: true) ? nil : .warn(reason)
         }
-        let takesEdits: Bool = leader == owner.id || state.view.takesListEdits(leader)
-        if !takesEdits, edit?.isWholeList(in: state.view.targetSet) == false { return nil }
         isHoldLogged = false
         isBeingSent = true
         sent = content.digest
@@ -99,7 +97,7 @@ struct OwnList: Equatable, Sendable {
         // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
         // then see that the list needs a newer version, and refuses the command without sending it.
         let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id
-        if takesEdits, var edit {
+        if var edit {
             if offers { edit.list = nil }
             return .send(.edit(edit))
         }

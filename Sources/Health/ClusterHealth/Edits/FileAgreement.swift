@@ -30,7 +30,7 @@ struct FileAgreement: Codable, Equatable, Sendable {
         }
         // `watch apply` has made the latest change, so it is later than the agreement, or this node cannot tell which came first.
         let isOverruled: Bool = isListByHand && situation.listVersion != lastListVersion
-        isDue = (isDue || hasWriterEdited) && areEqual && situation.writers.count > 1 && !isOverruled && situation.allowsMerging
+        isDue = (isDue || hasWriterEdited) && areEqual && situation.writers.count > 1 && !isOverruled
         overruled = situation.writers.compactMap { situation.files[$0]?.checksum }.filter { isOverruled || overruled.contains($0) }
         lastFiles = files
         lastListVersion = situation.listVersion

@@ -110,7 +110,7 @@ public struct FileMemory: Codable, Equatable, Sendable {
             former?.lastTarget = targetSet.lastID.rawValue
             return Decision(edit: nil, held: plan.held.isEmpty ? nil : ListDifference(plan.held))
         }
-        guard plan.list.isWithinLimits, situation.allowsMerging || edit.isWholeList(in: targetSet) else {
+        guard plan.list.isWithinLimits else {
             return Decision(edit: nil, held: ListDifference(TargetPair.differing(active: active.targets, written: reading.list.targets)))
         }
         // The node may be stopped before it sees the edit take effect.

@@ -24,13 +24,6 @@ public struct ListEdit: Equatable, Sendable {
 
     /// Whether the target set is still in the state that the edit was worked out from.
     public func fits(_ targetSet: TargetSet) -> Bool { basis == targetSet.basis(for: file.node) }
-
-    /// Whether `TargetSetCommand.file` has the same effect. A leader below `FeatureLevel.listEdits` takes only such edits.
-    public func isWholeList(in targetSet: TargetSet) -> Bool {
-        guard result == file.digest else { return false }
-        guard let active = targetSet.list?.digest else { return true }
-        return [result, targetSet.files[file.node]].contains { $0?.differs(from: active) == false }
-    }
 }
 
 extension TargetSet {

@@ -9,7 +9,7 @@ public enum TargetSetCommand: Equatable, Sendable {
     /// `TargetSetRefusal.listNeeded`.
     case offer(ListDigest, of: NodeID)
     /// Reports the content of a node's own target files, with the list that shall be active because of them. A node with `--watch.protect`
-    /// sends this instead of `file` and `offer`, unless the leader is below `FeatureLevel.listEdits`.
+    /// sends this instead of `file` and `offer`.
     case edit(ListEdit)
     /// An operator makes a list the active list. `at` is the name of the node that received the command.
     case apply(TargetList, at: String)

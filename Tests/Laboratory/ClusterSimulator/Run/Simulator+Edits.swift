@@ -26,7 +26,7 @@ extension Simulator {
     mutating func settleFile(_ slot: Int) throws(Violation) {
         guard machines[slot].isRunning, let file = targets.files[slot], let state = machines[slot].published, state.caughtUp else { return }
         let boot: UInt32 = machines[slot].boot
-        let situation: FileSituation = FileSituation(of: state.status.id, in: state.view, leader: state.status.leader)
+        let situation: FileSituation = FileSituation(of: state.status.id, in: state.view)
         var records: SimulatedRecords = targets.records[slot]
         if let settled = records.settled, settled == (boot, file, situation) { return }
         if records.settled?.boot != boot { records = SimulatedRecords(memory: try stored(records.memory)) }
@@ -43,7 +43,7 @@ extension Simulator {
     /// Whether a machine has not read its file yet, or the leader has not taken its edit.
     func hasPendingEdit(_ slot: Int) -> Bool {
         guard let state = machines[slot].published, let settled = targets.records[slot].settled else { return true }
-        let situation: FileSituation = FileSituation(of: state.status.id, in: state.view, leader: state.status.leader)
+        let situation: FileSituation = FileSituation(of: state.status.id, in: state.view)
         return settled != (machines[slot].boot, targets.files[slot] ?? -1, situation) || targets.records[slot].edit != nil
     }
 
