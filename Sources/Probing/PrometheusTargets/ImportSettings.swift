@@ -23,9 +23,6 @@ public struct ImportSettings: Sendable {
     public var knownJobs: Set<String> = []
     /// The modules of the targets that are imported already. A built-in probe never replaces one of these, because it could be weaker.
     public var knownModules: Set<String> = []
-    /// Whether a member is below `FeatureLevel.presentNames`. The targets then get the names that this member would give them, so that
-    /// they do not change when another node takes over the polls.
-    public var keepsFormerNames: Bool = false
     /// The further targets (see `OwnerIndex`) that are imported already, by the name of the first target with the same probe.
     private(set) var knownFurtherTargets: [String: [Target]] = [:]
     /// The `Target.ownerSuffix` and the job of the targets that are imported already, by their names.

@@ -76,7 +76,7 @@ struct TargetCollector {
             let further: [Target] = furtherTargets(beside: first, key, atMost: room)
             room -= further.count
             let entries: [Target] = [first] + further
-            let holder: Int? = settings.keepsFormerNames ? 0 : settings.holder(of: first.name, among: entries)
+            let holder: Int? = settings.holder(of: first.name, among: entries)
             for (index, var entry) in entries.enumerated() {
                 entry.name = index == holder ? first.name : first.name + entry.ownerSuffix
                 listed.append(entry)
@@ -162,16 +162,14 @@ struct TargetCollector {
         do { return try make() } catch { throw Omission(cause: "the address \(error.found)") }
     }
 
-    private var rule: Redaction.Rule { settings.keepsFormerNames ? .former : .address }
-
     private func masked(_ address: String, bits: Int = 16) -> String {
-        MaskedName(address: address, rule: rule)?.text(bits: bits) ?? address
+        MaskedName(address: address, rule: .address)?.text(bits: bits) ?? address
     }
 
-    /// The name under which a target is imported already. It differs from `name` if `keepsFormerNames` has just changed.
+    /// The name under which a target is imported already. It differs from `name` if version 2.0 has imported and stored the target.
     private func knownName(of name: String, written address: String?) -> String {
         guard let address, !settings.isImported(name), Redaction.address(address) != address else { return name }
-        let other: String = MaskedName(address: address, rule: rule == .former ? .address : .former)?.text() ?? address
+        let other: String = MaskedName(address: address, rule: .former)?.text() ?? address
         return other + name.dropFirst(masked(address).count)
     }
 
@@ -198,16 +196,14 @@ struct TargetCollector {
     }
 
     private mutating func labels(of active: ActiveTarget, _ target: Target, knownAs name: String) -> [Target.Label] {
-        let keepsFormerNames: Bool = settings.keepsFormerNames
         func masking(_ label: Target.Label) -> String {
             guard !SettingLabel.isMistypedSecret(label) else { return Redaction.mask }
-            let former: String = Redaction.Rule.former.masking(label.value)
-            guard !keepsFormerNames else { return former }
             guard label.name != Dependencies.label else { return label.value.published }
             guard !SettingLabel.isMistypedCheck(label) else { return Redaction.check(label.value) }
             // A maintenance window may select the value that version 2.0 has stored. So a value that loses more than it did then gets a
             // checksum of the former value, by which `TargetSelector` still recognises it.
             let rule: Redaction.Rule = target.rule(for: label, written: active.parameters["target"] ?? "")
+            let former: String = Redaction.Rule.former.masking(label.value)
             return MaskedName(former, rule: rule)?.text() ?? rule.masking(label.value)
         }
         var all: [String: String] = active.labels
@@ -234,12 +230,12 @@ struct TargetCollector {
     /// Stores a target. If several jobs have the same probe and owner, the target that `ranks` first stays.
     private mutating func keep(_ target: Target, written address: String) {
         let key: Key = Key(
-            name: target.name, secretAddress: target.name.hasPrefix(address) || rule.masking(address) == address ? nil : address)
+            name: target.name, secretAddress: target.name.hasPrefix(address) || Redaction.address(address) == address ? nil : address)
         guard let other = targets.updateValue(target, forKey: key), other != target else { return }
         let (first, second) = Self.ranks(other, before: target) ? (other, target) : (target, other)
         targets[key] = first
         let suffix: String = second.ownerSuffix
-        guard !settings.keepsFormerNames, suffix != first.ownerSuffix else { return leaveOut(second, for: first) }
+        guard suffix != first.ownerSuffix else { return leaveOut(second, for: first) }
         if let rival = ofOtherOwners[key]?[suffix] {
             guard rival != second else { return }
             let (kept, lost) = Self.ranks(rival, before: second) ? (rival, second) : (second, rival)

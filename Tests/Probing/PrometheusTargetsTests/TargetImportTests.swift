@@ -35,13 +35,12 @@ import Testing
         #expect((1..<100).contains(longer), "only names that collide get more of the checksum")
     }
 
-    @Test func anotherTeamOrSeverityIsAFurtherTargetOnceAllMembersKnowThat() {
+    @Test func anotherTeamOrSeverityIsAFurtherTarget() {
         let owners = [#","team":"lab","severity":"info""#, #","team":"shop","severity":"critical""#, #","team":"shop""#, "", ""]
         let entries = owners.enumerated().map { entry("box/probe?target=a", job: "j\($0)", labels: $1) }
         let found = read(entries)
         #expect(found.targets.map(\.name) == ["a#http_2xx", "a#http_2xx#shop#critical"] && found.targets.map(\.source) == ["j0", "j1"])
         #expect(found.warnings.count == 3 && read(entries.reversed()).targets == found.targets)
-        #expect(read(entries) { $0.keepsFormerNames = true }.targets == [found.targets[0]])
         let withoutRules = read((0..<2).map { entry("box/probe?target=a", job: "j\($0)") }) { settings in
             settings.relabelling = MetricRelabelling().reading(status: 503, body: [])
             for target in found.targets { settings.remember(target) }
@@ -49,11 +48,12 @@ import Testing
         #expect(withoutRules.targets == found.targets)
     }
 
-    @Test func aKeyInThePathIsMaskedOnceAllMembersKnowThat() throws {
+    @Test func aKeyInThePathIsMaskedAlsoInAStoredImport() throws {
         let address = "https://a/v3/9aa3d95b3bc440fa88ea12eaa4456161"
         let entries = [entry("box/probe?target=\(address)", labels: #","instance":"\#(address)","wiki":"https://w/?key=OPS""#)]
-        let former = try #require(read(entries) { $0.keepsFormerNames = true }.targets.first)
-        #expect(former.name == address + "#http_2xx" && former.labels.map(\.value) == [address, "web", "https://w/?key=xxxxx"])
+        var former = Target(name: address + "#http_2xx", address: address)
+        former.module = "http_2xx"
+        former.source = "web"
         let present = try #require(read(entries).targets.first)
         #expect(present.name == MaskedName(former.name)?.text() && present.address == address)
         #expect(present.labels.map(\.value) == [MaskedName(address)?.text(), "web", "https://w/?key=OPS"])
@@ -67,11 +67,13 @@ import Testing
     @Test(arguments: ["", "?token=abc"]) func aSelectorOfAnImportedLabelOutlastsTheUpgrade(query: String) throws {
         let addresses = (10..<60).map { "https://a/tenants/550e8400-e29b-41d4-a716-4466554400\($0)/health\(query)" }
         let entries = addresses.map { entry("box/probe?target=\($0)", labels: #","instance":"\#($0)","hook":"https://w/?token=abc""#) }
-        let formers = read(entries) { $0.keepsFormerNames = true }.targets
         let present = read(entries).targets
         #expect(present.count == 50 && present.allSatisfy { $0.label("instance")?.contains("550e") == false })
-        for former in formers {
-            #expect(present.filter(TargetSelector(former.labels).matches).map(\.address) == [former.address])
+        for address in addresses {
+            // The values that version 2.0 has stored.
+            let stored = ["hook": "https://w/?token=xxxxx", "instance": address.replacing("=abc", with: "=xxxxx")]
+            let selector = TargetSelector(stored.map { Target.Label(name: $0.key, value: $0.value) })
+            #expect(present.filter(selector.matches).map(\.address) == [address])
         }
     }
 

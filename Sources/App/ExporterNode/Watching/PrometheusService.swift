@@ -148,7 +148,6 @@ struct PrometheusService: Service {
         settings.relabelling = relabelling
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
-        settings.keepsFormerNames = view.member(below: FeatureLevel.presentNames) != nil
         settings.remember(view)
         return settings
     }
