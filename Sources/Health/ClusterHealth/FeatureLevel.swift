@@ -23,27 +23,14 @@ public enum FeatureLevel {
     /// From this level on, probers apply labels such as `quorum_status`. Below it, they are ordinary labels.
     public static let checks: UInt32 = 6
 
-    /// The level of version 2.1.0. Nodes below it are refused.
-    public static let oldestPeer: UInt32 = 13
-
-    /// The level of version 2.1.0. From this level on, voters tell the leader their clocks. No log entry requires this level.
-    public static let majorityTime: UInt32 = 13
-
-    /// From this level on, a leader takes `TargetSetCommand.edit`. No log entry requires this level.
-    public static let listEdits: UInt32 = 13
-
-    /// From this level on, an import has a further target for each further team or severity, and imports and new pages mask
-    /// secrets by their shape. No log entry requires this level.
-    public static let presentNames: UInt32 = 13
-
     /// From this level on, probers know `Target.dnsLookup`, and the checks that shape a request, such as `quorum_headers`.
     public static let requests: UInt32 = 13
 
-    /// From this level on, a node tells its response times to the others. No log entry requires this level.
-    public static let responseTimes: UInt32 = 13
+    /// The level of version 2.1.0. Nodes below it are refused.
+    public static let oldestPeer: UInt32 = 13
 
     /// The level of this program.
-    public static let own: UInt32 = majorityTime
+    public static let own: UInt32 = 13
 }
 
 extension TargetSetCommand {

@@ -34,7 +34,6 @@ public struct MissingProberDocument: Codable, Equatable, Sendable {
     public enum Reason: String, Codable, Error, Sendable {
         case noResponse = "no_response"
         case busy
-        case oldVersion = "old_version"
         case noHistory = "no_history"
         case notAVoter = "not_a_voter"
     }
@@ -49,7 +48,6 @@ public struct MissingProberDocument: Codable, Equatable, Sendable {
             switch reason {
             case .noResponse: "it does not respond"
             case .busy: "it is busy"
-            case .oldVersion: "it runs an older version"
             case .noHistory: "it cannot read them"
             case .notAVoter: "it is not a voter"
             }

@@ -46,8 +46,7 @@ final class ResponseTimeSource: Sendable {
                 let own: [Int] = order.filter { targetSet.isProbed(at: positions[$0], by: voter.name) }
                 guard !own.isEmpty else { continue }
                 let pages: [ResponseQuery] = ResponseQuery.pages(of: own.map { targetSet.rows[positions[$0]].id }, ranges: ranges)
-                let isOld: Bool = view.rows[voter.id]?.sample?.featureLevel ?? .max < FeatureLevel.responseTimes
-                group.addTask { (voter.name, own, await self.replies(to: pages, of: voter.id, isOld: isOld, within: timeout)) }
+                group.addTask { (voter.name, own, await self.replies(to: pages, of: voter.id, within: timeout)) }
             }
             for await (name, targets, replies) in group {
                 switch replies {
@@ -65,11 +64,8 @@ final class ResponseTimeSource: Sendable {
         return await recorder.reply(to: query, within: PeerQuestions.replyTimeout)?.packed ?? []
     }
 
-    private func replies(to pages: [ResponseQuery], of prober: NodeID, isOld: Bool, within timeout: Duration) async
-        -> Result<[ResponseReply], Reason>
-    {
+    private func replies(to pages: [ResponseQuery], of prober: NodeID, within timeout: Duration) async -> Result<[ResponseReply], Reason> {
         let isOwn: Bool = prober == driver.snapshot.status.id
-        guard isOwn || !isOld else { return .failure(.oldVersion) }
         var replies: [ResponseReply] = []
         for query in pages {
             let result: Result<ResponseReply, Reason>? =
