@@ -45,7 +45,7 @@ extension TargetSetCommand {
         // Imported targets with check labels (`Target.Check`) do not need `FeatureLevel.checks`. `dueLevel` raises the level for them.
         case .poll(let report): report.listed.targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.modules
         case .dropSource: FeatureLevel.modules
-        case .plan, .cancel, .windows: FeatureLevel.plans
+        case .plan, .windows: FeatureLevel.plans
         case .notice: FeatureLevel.notices
         }
     }
@@ -56,7 +56,7 @@ extension TargetSetCommand {
         case .file(let list, _, _), .apply(let list, _): list.awaitedLevel
         case .edit(let edit): edit.list?.awaitedLevel ?? requiredLevel
         // A source's other changes must not wait for an old member, which has no result for a module that it does not know.
-        case .poll, .end, .maintain, .offer, .dropSource, .plan, .cancel, .windows, .notice: requiredLevel
+        case .poll, .end, .maintain, .offer, .dropSource, .plan, .windows, .notice: requiredLevel
         }
     }
 }

@@ -225,7 +225,7 @@ enum Examples {
                 .changeTargetSet(.offer(TargetList([]).digest, of: NodeID(9))), edit(nil), edit(TargetList(targets)),
                 .changeTargetSet(.file(TargetList([]), of: NodeID(9), name: "b")), .changeTargetSet(.maintain(["db1:5432"], maintenance)),
                 .changeTargetSet(.maintain(["db1:5432", "db2:5432"], nil)), .changeTargetSet(.plan(schedule.plans[0])),
-                .changeTargetSet(.cancel(schedule.plans)), .changeTargetSet(.windows(schedule.plans)), .changeTargetSet(.windows([])),
+                .changeTargetSet(.windows(schedule.plans)), .changeTargetSet(.windows([])),
                 .changeTargetSet(.windows([], of: NodeID(0))), .changeTargetSet(.end(.member(NodeID(0)), onlyPlans: true)),
                 .changeTargetSet(.end(.target("db1"), onlyPlans: false)),
                 .changeTargetSet(.end(.labels(targets[0].labels), onlyPlans: false)),

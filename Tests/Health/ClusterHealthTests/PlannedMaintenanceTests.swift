@@ -323,9 +323,9 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
     }
 
     @Test mutating func plansWithTheSameEndAndReasonKeepTheirOwnTargets() throws {
-        for name in ["a", "b"] { try leader.take(.plan(plan(.target(name), 0..<200))) }
-        try leader.take(.cancel([leader.view.targetSet.schedule.plans[0]]))
-        #expect(leader.reasons == ["b": "planned"])
+        for name in ["r1", "r2"] { try leader.take(.plan(plan(rack(name), 0..<200))) }
+        try leader.take(.end(rack("r1"), onlyPlans: false))
+        #expect(leader.reasons == ["c": "planned"])
     }
 
     @Test mutating func aMemberGoesFromPlanToPlanInOneStepAndLeavesACancelledOne() throws {
@@ -335,7 +335,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         leader.reach(100)
         // The configuration, and then the schedule.
         #expect(leader.reasons == ["m2": "two"] && leader.steps == 2)
-        try leader.take(.cancel(leader.view.targetSet.schedule.plans))
+        try leader.take(.end(.member(NodeID(2)), onlyPlans: false))
         #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
 
@@ -361,9 +361,9 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
     @Test mutating func aCancelledPlanNeverBeginsAndARunningOneIsNotCancelled() throws {
         let plans = [plan(.target("a"), 100..<200), plan(.target("b"), 100..<200)]
         for plan in plans { try leader.take(.plan(plan)) }
-        try leader.take(.cancel([plans[0]]))
+        try leader.take(.end(.target("a"), onlyPlans: true))
         leader.reach(100)
-        #expect(throws: TargetSetRefusal.noSuchPlan) { try leader.take(.cancel(plans)) }
+        #expect(throws: TargetSetRefusal.noPlanWaiting) { try leader.take(.end(.target("b"), onlyPlans: true)) }
         #expect(leader.reasons == ["b": "planned"])
     }
 

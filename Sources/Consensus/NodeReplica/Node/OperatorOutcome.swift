@@ -162,7 +162,6 @@ public struct OperatorWords: Equatable, Sendable {
         case .memberTooOld(let name): "the program of member \(name) is too old for this change. Install this version there first"
         case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
-        case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
         case .listNeeded: "the leader lacks the list"
         case .noPlanWaiting: "no plan from --at is waiting"
         case .notice(.tooMany): "\(Notices.maximumActive) notices are active, the maximum. End one first: see 'quorum-exporter notice list'"
@@ -201,8 +200,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeTargetSet(.apply), .changeTargetSet(.file), .changeTargetSet(.offer), .changeTargetSet(.edit): "the target list"
         case .changeTargetSet(.poll(let report)): report.source
         case .changeTargetSet(.dropSource(let name)): name
-        case .changeTargetSet(.plan), .changeTargetSet(.cancel), .changeTargetSet(.windows), .changeTargetSet(.end):
-            "the planned maintenance"
+        case .changeTargetSet(.plan), .changeTargetSet(.windows), .changeTargetSet(.end): "the planned maintenance"
         case .changeTargetSet(.notice): "the notice"
         }
     }

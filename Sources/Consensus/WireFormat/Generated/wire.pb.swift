@@ -730,7 +730,6 @@ struct WireRosterCommand: ProtobufMessage {
     var poll: WireSourceReport { get { if case .poll(let value)? = body { value } else { WireSourceReport() } } set { body = .poll(newValue) } }
     var dropSource: String { get { if case .dropSource(let value)? = body { value } else { "" } } set { body = .dropSource(newValue) } }
     var plan: WireMaintenancePlan { get { if case .plan(let value)? = body { value } else { WireMaintenancePlan() } } set { body = .plan(newValue) } }
-    var cancel: WireMaintenanceSchedule { get { if case .cancel(let value)? = body { value } else { WireMaintenanceSchedule() } } set { body = .cancel(newValue) } }
     var windows: WireMaintenanceSchedule { get { if case .windows(let value)? = body { value } else { WireMaintenanceSchedule() } } set { body = .windows(newValue) } }
     var end: WireRosterCommand.End { get { if case .end(let value)? = body { value } else { WireRosterCommand.End() } } set { body = .end(newValue) } }
     private var _windowsOf: UInt64?
@@ -749,7 +748,6 @@ struct WireRosterCommand: ProtobufMessage {
         case poll(WireSourceReport)
         case dropSource(String)
         case plan(WireMaintenancePlan)
-        case cancel(WireMaintenanceSchedule)
         case windows(WireMaintenanceSchedule)
         case end(WireRosterCommand.End)
         case addNotice(WireRosterCommand.AddNotice)
@@ -933,7 +931,6 @@ struct WireRosterCommand: ProtobufMessage {
             case 34: let earlier = poll; body = nil; poll = try reader.message(consume earlier)
             case 42: dropSource = try reader.string()
             case 50: let earlier = plan; body = nil; plan = try reader.message(consume earlier)
-            case 58: let earlier = cancel; body = nil; cancel = try reader.message(consume earlier)
             case 66: let earlier = windows; body = nil; windows = try reader.message(consume earlier)
             case 74: let earlier = end; body = nil; end = try reader.message(consume earlier)
             case 81: windowsOf = try reader.fixed64()
@@ -952,7 +949,6 @@ struct WireRosterCommand: ProtobufMessage {
         if case .poll(let value)? = body { writer.tag(34); writer.message(value) }
         if case .dropSource(let value)? = body { writer.tag(42); writer.string(value) }
         if case .plan(let value)? = body { writer.tag(50); writer.message(value) }
-        if case .cancel(let value)? = body { writer.tag(58); writer.message(value) }
         if case .windows(let value)? = body { writer.tag(66); writer.message(value) }
         if case .end(let value)? = body { writer.tag(74); writer.message(value) }
         if let value = _windowsOf { writer.tag(81); writer.fixed64(value) }

@@ -57,14 +57,8 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         with(plans + expired.prefix(max(0, Self.maximumPlans - plans.count { !$0.isRecurring })))
     }
 
-    /// The schedule without the operator's plans in `cancelled`. If a plan has begun since the caller saw it as waiting, that plan stays.
-    func cancelling(_ cancelled: [MaintenancePlan]) throws(TargetSetRefusal) -> MaintenanceSchedule {
-        let left: MaintenanceSchedule = withdrawing { plan in
-            !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }
-        }
-        guard left != self else { throw .noSuchPlan }
-        return left
-    }
+    /// The schedule without these plans of its own.
+    func cancelling(_ cancelled: [MaintenancePlan]) -> MaintenanceSchedule { withdrawing { cancelled.contains($0) } }
 
     /// The schedule with the occurrences of recurring windows replaced by `wanted`.
     public func replacingWindows(by wanted: [MaintenancePlan], at wall: WallTime) -> MaintenanceSchedule {

@@ -23,8 +23,6 @@ public enum TargetSetCommand: Equatable, Sendable {
     case plan(MaintenancePlan)
     /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides.
     case end(MaintenancePlan.Subject, onlyPlans: Bool)
-    /// An operator cancels plans. Only a follower of version 2.0.0 sends it, instead of `end`, while its view lacks the leader's sample.
-    case cancel([MaintenancePlan])
     /// Reports the running and upcoming occurrences of a node's recurring maintenance windows. The leader sets `of` to the sender.
     case windows([MaintenancePlan], of: NodeID? = nil)
     /// An operator adds or ends a notice.
@@ -36,7 +34,7 @@ public enum TargetSetCommand: Equatable, Sendable {
         case .file(let list, _, _), .apply(let list, _): list
         case .edit(let edit): edit.list
         case .poll(let report): report.listed
-        case .offer, .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
+        case .offer, .maintain, .dropSource, .plan, .windows, .end, .notice: nil
         }
     }
 }
@@ -62,8 +60,6 @@ public enum TargetSetRefusal: Error, Equatable, Sendable {
     case tooManyTargets(Int)
     case tooManyPlans
     case planIsOver
-    /// The plan to cancel has already begun, or was already cancelled.
-    case noSuchPlan
     case noPlanWaiting
     /// The list of an `offer` or an `edit` would become active, so the leader needs the whole list and not only its digest.
     case listNeeded
@@ -103,7 +99,6 @@ extension TargetSet {
             change.maintained = ids.map { TargetSetChange.Maintained(target: $0, maintenance: maintenance) }
             return change
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
-        case .cancel(let plans): return change(to: try schedule.cancelling(plans))
         case .windows(let occurrences, _): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
         case .notice(let request):
             var change: TargetSetChange = TargetSetChange()
@@ -113,7 +108,7 @@ extension TargetSet {
             let ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: self, members: members, at: time)
             let released: TargetSetChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
             guard !ending.cancelled.isEmpty else { return released }
-            var left: MaintenanceSchedule = try (released?.schedule ?? schedule).cancelling(ending.cancelled)
+            var left: MaintenanceSchedule = (released?.schedule ?? schedule).cancelling(ending.cancelled)
             // A member's maintenance is stored in the Raft configuration, and one log entry cannot change both that and the target set. So
             // record the maintenance in the cancelled plan's `given`, as if the plan had assigned it. `MaintenancePlanner` then ends it,
             // because the planner ends whatever a cancelled plan has assigned.

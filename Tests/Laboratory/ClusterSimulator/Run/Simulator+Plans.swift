@@ -32,7 +32,7 @@ extension Simulator {
         case 2:
             (plan.subject, meant) = (.member(targets.random.element(of: machines.map(\.identity.id))), [])
             command = .plan(plan)
-        case 3: command = .cancel(targets.shown.schedule.upcoming)
+        case 3: command = .end(targets.shown.schedule.upcoming.first?.subject ?? plan.subject, onlyPlans: true)
         case 10, 11:
             // The leader gets a plan, and often maintenance too. Then `off` goes to a node that has applied neither.
             guard let leading = leadingSlot, machines[leading].isRunning else { return }
