@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from conftest import SITE
 from docker_hosts import DEAD, NODE, TARGETS, UPGRADE, DockerHost, blocks, images_of, wait_until_whole
-from programs import eventually, fetch
+from programs import eventually, fetch, login
 
 RESOLVED = """rm /etc/resolv.conf; mkdir -p /run/systemd/resolved.conf.d
     printf '[Resolve]\\nLLMNR=no\\nMulticastDNS=no\\nDNSSEC=no\\nFallbackDNS=\\n' >/run/systemd/resolved.conf.d/a.conf
@@ -43,6 +43,7 @@ def machines(stack, lan, clone):
     hosts["a"].load_image("former")
     for heading in ["Three machines", "Targets"]:
         hosts["a"].follow(heading, "clone", source / "docs/docker.md")
+    lan.password = hosts["a"].sh("cat clone/setup/secrets/web.password").strip()
     hosts["a"].sh(f"echo '{EDIT}' >>{TARGETS}")
     hosts["a"].load_image()
     return hosts
@@ -80,7 +81,7 @@ def test_an_upgrade_keeps_a_leader_the_data_the_list_and_the_open_alert(hosts, l
     def count_nodes():
         def responds(host):
             try:
-                return bool(fetch(f"http://{host.address}:10310/-/healthy"))
+                return bool(fetch(f"http://{host.address}:10310/-/healthy", headers=login("quorum", lan.password)))
             except OSError:
                 return False
         while not is_done.wait(0.1):

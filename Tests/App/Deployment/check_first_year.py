@@ -62,7 +62,9 @@ def test_the_first_year(start_site, cleanup):
 
     for name in ["admin", "a"]:
         install_former(machines[name])
-    admin.sh(f"cd; quorum-exporter init a.example --notify https://{NOTIFY}; scp -r setup/a a.example:; ssh a.example ./a/install")
+    # The password is one of the later tasks.
+    admin.sh(f"""cd; quorum-exporter init a.example --no-password --notify https://{NOTIFY}
+        scp -r setup/a a.example:; ssh a.example ./a/install""")
     machines["a"].sh(f"cat >{TARGETS}", input=LIST)
     site.webhook.wait_for("firing", "QuorumServerDown", DOWN, seconds=PAGE_SECONDS)
     starts = outage_starts("a")

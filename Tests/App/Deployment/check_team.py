@@ -140,7 +140,7 @@ def test_an_upgrade_from_the_former_release_keeps_the_quorum(start_site):
     assert f"{TARGETS} is not read on this machine" in run(admin, "Deploying")
     assert [node.sh("quorum-exporter --version") for node in nodes] == [new] * 3 != [former] * 3
     expect_voters(a, "abc")
-    wait_for_targets(site.hosts["a"].address, {SHOP: "up"})
+    wait_for_targets(site.hosts["a"].address, {SHOP: "up"}, site.login("admin"))
     assert changes(run(admin, "Deploying")) == 0
     before = processes(site)
     assert "does not downgrade" in run(admin, "Deploying", "cd; cp /tmp/former.deb quorum-exporter_*.deb", fails=True)

@@ -28,9 +28,14 @@ class Upgrade:
         self.servers = {name: Target(stack, f"{GATEWAY}:{port}") for name, port in PORTS.items()}
         self.states = dict.fromkeys(PORTS, "up")
         self.before = self.incident_end = None
+        # The header with the web port's password, if the set-up has one.
+        self.login = None
+
+    def get(self, name, path):
+        return fetch(f"http://{self.site.hosts[name].address}:10310{path}", headers=self.login)
 
     def document(self, name, route):
-        return json.loads(fetch(f"http://{self.site.hosts[name].address}:10310/api/v1/{route}"))
+        return json.loads(self.get(name, f"/api/v1/{route}"))
 
     def kept(self, name):
         plans = [(plan["reason"], plan["start"], plan["end"]) for plan in self.document(name, "status")["planned_maintenance"]]
@@ -44,7 +49,7 @@ class Upgrade:
 
     def wait_for_states(self):
         for name in "abc":
-            wait_for_targets(self.site.hosts[name].address, self.states)
+            wait_for_targets(self.site.hosts[name].address, self.states, self.login)
 
     def begin_the_outage(self):
         self.a.sh(f"cat >{TARGETS}", input=LIST)
@@ -79,7 +84,7 @@ class Upgrade:
         version = self.a.sh("dpkg-deb --field /mnt/*.deb Version").strip()
         for name in "abc":
             assert self.site.machines[name].sh("dpkg-query --show --showformat='${Version}' quorum-exporter") == version
-            metrics = fetch(f"http://{self.site.hosts[name].address}:10310/metrics")
+            metrics = self.get(name, "/metrics")
             assert version.startswith(re.search(r'(?m)^quorum_build_info.*[{,]version="([^"]+)"', metrics)[1])
             assert self.kept(name) == self.before
         assert "All 3 members are up" in self.a.sh("quorum-exporter status")
@@ -128,6 +133,7 @@ def test_a_generated_set_up(start_site, cleanup):
         install_former(machine)
     upgrade.a.sh(f"""cd; quorum-exporter init a.example b.example c.example --notify https://{NOTIFY}
         for name in a b c; do scp -r setup/$name $name.example: && ssh $name.example ./$name/install; done""")
+    upgrade.login = site.login("a")
     upgrade.begin_the_outage()
 
     upgrade.install_the_packages()
