@@ -85,10 +85,9 @@ def test_only_the_ends_of_a_broken_link_can_go(start_led_by_a, cleanup, tmp_path
     drop(sites.hosts["b"], f"ip saddr {sites.hosts['c'].address}")
     expect_stoppable(cluster, "bc")
     assert "b and c cannot reach each other" in refusal(cluster, "can-stop", "a")
-    if not former:
-        assert cluster.metrics()["quorum_raft_failure_tolerance"] == 0
-        assert "No failure tolerance left: b and c cannot reach each other." in cluster.run("status", name="c").stdout
-        assert "too few voters" in refusal(cluster, "remove", "a")
+    assert cluster.metrics()["quorum_raft_failure_tolerance"] == 0
+    assert "No failure tolerance left: b and c cannot reach each other." in cluster.run("status", name="c").stdout
+    assert "too few voters" in refusal(cluster, "remove", "a")
     cluster.kill("b")
     cluster.start("b")
     assert installer(cluster, "b", "within 60 is_back; check_quorum; is_voter; member_names") == "a\nb\nc\n"
