@@ -13,6 +13,7 @@ import pytest
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook
 from hung_disks import start_and_hang
 from programs import ROOT, Cluster, Prometheus, eventually, serve
+from target_files import FiledCluster
 
 SECRET = "hunter2"
 GROUPS = {"a": 61001, "b": 61002, "c": 61003}
@@ -210,3 +211,14 @@ def test_two_voters_warn_once_through_the_rules_and_can_be_silenced(network, cle
     (silence,) = re.findall(r"amtool silence add .*two_voters.*", (ROOT / "docs/runbooks.md").read_text())
     subprocess.run([*shlex.split(silence), f"--alertmanager.url={alertmanager.url}", "--author=test"], check=True, timeout=150)
     eventually(lambda: expect(*["suppressed"] * 2))
+
+
+@pytest.mark.xdist_group("hotfix")
+def test_files_that_lack_a_hotfix_name_its_target(cleanup, tmp_path, binary):
+    """The finding takes a minute to settle. A node has the whole difference only for its own file."""
+    cluster = FiledCluster(cleanup, tmp_path, binary)
+    cluster.apply("abcx")
+    cluster.write("abcd", "abc")
+    cluster.wait_for_list("abcdx")
+    cluster.wait_for_finding("list_differs", "Applying it would remove 1 target (tx)")
+    cluster.wait_for_finding("list_differs", "This concerns tx")
