@@ -7,10 +7,10 @@ from programs import HOST, Cluster, eventually
 TEMPLATE = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster.\n"
 
 
-def groups(letters):
+def groups(letters, host=HOST):
     """A capital letter is the small one's target with another label."""
     return "".join(
-        f"- {{targets: ['{HOST}:{ord(letter.lower())}'], labels: {{module: tcp, member: t{letter.lower()}, rack: {letter}}}}}\n"
+        f"- {{targets: ['{host}:{ord(letter.lower())}'], labels: {{module: tcp, member: t{letter.lower()}, rack: {letter}}}}}\n"
         for letter in letters) or "[]\n"
 
 

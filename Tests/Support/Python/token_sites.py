@@ -36,7 +36,7 @@ class TokenSite:
 class TargetSource:
     """Stands in for a Prometheus whose jobs probe `jobs`: each job's name with its URL and its further labels."""
 
-    def __init__(self, stack, prefix="", **jobs):
+    def __init__(self, stack, prefix="", address=(HOST, 0), **jobs):
         self.jobs = jobs
 
         def target(job, url, labels):
@@ -52,8 +52,8 @@ class TargetSource:
 
             def log_message(self, *_):
                 pass
-        port = serve(stack, ThreadingHTTPServer((HOST, 0), Handler)).server_port
-        self.flags = [f"--watch.prometheus=http://{HOST}:{port}{prefix}", "--watch.prometheus-interval=1s"]
+        port = serve(stack, ThreadingHTTPServer(address, Handler)).server_port
+        self.flags = [f"--watch.prometheus=http://{address[0]}:{port}{prefix}", "--watch.prometheus-interval=1s"]
 
 
 def published(cluster):
