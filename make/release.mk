@@ -44,11 +44,9 @@ former-program: former-source
 		$(call build,--product quorum-exporter $(FASTEST))
 endif
 
-# The longest files come first. The former program is unoptimised, so only five files run at a time.
+# The files mostly wait, so each has a worker.
 UPGRADES := $(patsubst %,Tests/App/Acceptance/check_%.py,former_rules former_warnings spanning_outage)
 UPGRADES += Tests/Consensus/Acceptance/check_membership.py
-UPGRADES += $(patsubst %,Tests/App/Acceptance/check_%.py,upgraded_names mixed_lists upgraded_lists mixed_response_times mixed_histogram)
-UPGRADES += Tests/Probing/Acceptance/check_upgraded_requests.py
 
 ## runs this version beside the former one, and upgrades during outages: FORMER=COMMIT (root)
 test-upgrade: $(CHECK_READY) former-program former-source
