@@ -23,16 +23,29 @@ MAIN_TARGETS += AddressesTests SavedStateTests ProtobufTests StatusDocumentsTest
 MAIN_FILES := $(addprefix Tests/App/Acceptance/test_,mission.py due_alerts.py last_release.py)
 MAIN_FILES += Tests/Consensus/Acceptance/test_elections.py Tests/Metrics/DashboardTests/test_real_nodes.py
 
+# With ONE_BUILD=1, `make test` uses the build of `test-all` instead of the demo's. CI saves a build that way.
+ONE_BUILD ?=
+
 ## tests the main job: Raft, the metrics, and the alert about a dead leader
 test:
-	@Tests/Support/with-progress "Still preparing the tests" $(MAKE) --no-print-directory main-bundle
-	@Tests/run --main $(FASTEST_BUNDLE) $(PYTHON) $(MAIN_FILES)
+	@Tests/Support/with-progress "Still preparing the tests" $(MAKE) --no-print-directory \
+		$(if $(ONE_BUILD),servers $(PYTEST_READY) test-bundle,main-bundle)
+	@TEST_COSTS=.build-costs/main.txt \
+		Tests/run --main $(if $(ONE_BUILD),$(BUNDLE),$(FASTEST_BUNDLE)) $(PYTHON) $(MAIN_TARGETS) $(MAIN_FILES)
 
+# A recipe that names $(MAKE) itself would run even under `make --dry-run`.
+SUBMAKE := $(MAKE) --no-print-directory
+
+# Only one apt can install at a time, so that comes first. The downloads run beside the programs' build, and the Swift tests are built
+# beside the Python tests.
 ## runs the linters and all tests but the long ones
-test-all: test-tools lint test-bundle $(PYTHON_READY)
-	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
+test-all: test-packages
+	@$(call require,$(LINT_PACKAGES) python3-venv)
+	@$(MAKE) --no-print-directory --jobs=3 quick-programs servers $(PYTHON_READY)
+	@TEST_BUILD='$(SUBMAKE) test-bundle' TEST_LINT='$(SUBMAKE) lint' TEST_COSTS=.build-costs/all.txt \
+		Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
 
-# What CI runs after `make test`.
+# What CI runs beside `make test`.
 test-rest: export TESTS_DONE = $(MAIN_TARGETS) $(MAIN_FILES)
 test-rest: test-all
 

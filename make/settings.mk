@@ -3,6 +3,7 @@
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
 LICENSE_PACKAGES := libicu-dev libuuid1
+LINT_PACKAGES  := shellcheck eslint
 TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsprogs mount procps tzdata
 TEST_PACKAGES  += dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 TEST_PACKAGES  += conntrack protobuf-compiler zsh fish patch

@@ -1,6 +1,6 @@
 # What other targets need first.
 
-.PHONY: servers test-tools linters main-bundle test-bundle quick-program quick-lab
+.PHONY: servers test-packages test-tools linters main-bundle test-bundle quick-program quick-programs quick-lab
 
 ## unpacks Prometheus, Alertmanager, blackbox_exporter and nginx
 servers:
@@ -9,13 +9,15 @@ servers:
 # Ubuntu's Chromium is a snap, which cannot use the tests' temporary directories.
 INSTALL_BROWSER = ! grep -qsw ubuntu /etc/os-release && ($(call require,chromium)) && [ -x /usr/bin/chromium ]
 
-test-tools: servers
+test-tools: servers test-packages
+
+test-packages:
 	@$(call require,$(TEST_PACKAGES))
 	@[ -x /usr/bin/chromium ] || { $(INSTALL_BROWSER); } || \
 		{ echo "/usr/bin/chromium is missing, so the tests of the status page cannot run." >&2; [ "$$QUORUM_STRICT" != 1 ]; }
 
 linters: $(PYTHON_READY)
-	@$(call require,$(BUILD_PACKAGES) shellcheck eslint)
+	@$(call require,$(BUILD_PACKAGES) $(LINT_PACKAGES))
 
 main-bundle: export QUORUM_TESTS = $(MAIN_TARGETS)
 main-bundle: servers $(PYTEST_READY)
@@ -26,6 +28,11 @@ main-bundle: servers $(PYTEST_READY)
 quick-program:
 	@$(call require,$(BUILD_PACKAGES))
 	@$(call build,--product quorum-exporter $(QUICK))
+
+# The program, the simulator and the other tools.
+quick-programs:
+	@$(call require,$(BUILD_PACKAGES))
+	@$(call build,$(QUICK) --explicit-target-dependency-import-check error)
 
 quick-lab:
 	@$(call require,$(BUILD_PACKAGES))
