@@ -1,6 +1,6 @@
 # Measurements for the manual.
 
-.PHONY: lab bench bench-etcd bench-slow-disks bench-long-list bench-sites bench-watch bench-real-sites bench-connections bench-names
+.PHONY: lab bench bench-etcd bench-response-times bench-sites bench-watch bench-real-sites bench-connections bench-names
 .PHONY: bench-notifications bench-prometheus bench-instructions bench-interfaces
 
 BENCH_OPTIONS ?=
@@ -19,16 +19,6 @@ bench: lab
 bench-etcd: $(PROGRAM_READY) $(ETCD)
 	@$(call require,python3)
 	$(WITH_ETCD) python3 -B Tests/Consensus/Acceptance/bench_etcd.py $(PROGRAM) $(BENCH_ETCD_OPTIONS)
-
-## measures a cluster on slow disks, beside etcd
-bench-slow-disks: $(PROGRAM_READY) $(ETCD)
-	@$(call require,python3 strace)
-	$(WITH_ETCD) python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM) $(BENCH_SECONDS)
-
-## replaces a list of 20,000 targets, and counts the elections
-bench-long-list: $(PROGRAM_READY)
-	@$(call require,python3)
-	python3 -B Tests/Consensus/Acceptance/bench_long_list.py $(PROGRAM)
 
 ## compares the commands and routes with their peers, and times them with and without a large outage
 bench-interfaces: servers $(PROGRAM_READY)
