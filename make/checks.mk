@@ -2,6 +2,7 @@
 #
 # Each is a list of stages, in the syntax of Tests/Laboratory/Release/stages.py. A stage's number is the time limit of each of its targets,
 # in minutes. Whatever a suite needs is a target of an earlier stage, so no suite builds or installs beside another one.
+# A suite that has to compile its own copy of the sources is alone in its stage.
 
 .PHONY: check-release check-platforms check-tools
 
@@ -39,9 +40,9 @@ ENGINES ?= 1
 with_engines = $(if $(filter 0,$(ENGINES)),,$(1))
 
 PLATFORM_TOOLS := servers test-tools check-tools $(PYTHON_READY) linters version-tools package-tools deploy-tools fresh-tools $(NEWEST)
-PLATFORM_TOOLS += $(BLACKBOX_WITH_CEL) .build-actionlint/bin/actionlint .build-arm64/toolchain.complete
+PLATFORM_TOOLS += mutant-tools $(BLACKBOX_WITH_CEL) .build-actionlint/bin/actionlint .build-arm64/toolchain.complete
 
-## runs the installations, the container engines, arm64, and other versions of libraries and servers (root)
+## runs the installations, the container engines, arm64, other versions of libraries, and planted bugs (root)
 check-platforms: export PLATFORM_CHECK := 1
 check-platforms:
 	$(begin_check)
@@ -51,4 +52,5 @@ check-platforms:
 		'installations 90: $(call with_engines,test-kubernetes |) test-package' \
 		$(call with_engines,'docker 90: test-docker') \
 		'versions 45: test-versions test-arm64 lint-workflows' \
-		'fresh 45: test-fresh'
+		'fresh 45: test-fresh' \
+		'mutants 120: test-mutants'

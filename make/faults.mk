@@ -1,7 +1,7 @@
 # Long searches for faults.
 
 .PHONY: explorer explore explore-mutants
-.PHONY: simulator simulate test-nights mutant-tools mutants fuzz-tools fuzz soak test-leaks
+.PHONY: simulator simulate test-nights mutant-tools mutants test-mutants fuzz-tools fuzz soak test-leaks
 
 # A random one by default. EXPLORE_SECONDS=0 runs only that seed, and prints each step.
 SEED ?= $(shell echo $$((RANDOM << 30)))
@@ -43,13 +43,16 @@ test-nights: $(CHECK_READY)
 MUTANTS ?=
 
 mutant-tools:
-	@$(call require,patch)
+	@$(call require,$(BUILD_PACKAGES) patch python3)
 
 # It is slow, because each bug is built and run. MUTANTS="01 07" for some.
 ## plants bugs, and shows which checker finds each
 mutants: servers mutant-tools
-	@$(call require,$(BUILD_PACKAGES))
 	nice Tests/Laboratory/Mutants/run $(MUTANTS)
+
+## plants this version's share of the bugs, which takes about an hour
+test-mutants: servers mutant-tools
+	$(PYTHON3) -B Tests/Laboratory/Mutants/rotation.py
 
 ## plants the bugs that break RaftCore's safety, and shows how soon `explore` finds each
 explore-mutants: mutant-tools

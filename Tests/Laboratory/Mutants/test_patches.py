@@ -1,4 +1,4 @@
-"""`run --dry-run`, on a patch of its own. Whether the real patches apply is for `make mutants`."""
+"""`run --dry-run`, on a patch of its own. Whether the real patches apply is for `make test-mutants`."""
 
 import shutil
 import subprocess

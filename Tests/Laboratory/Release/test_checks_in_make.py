@@ -85,6 +85,10 @@ def test_the_platforms_can_be_checked_without_the_engines() -> None:
     assert everything - rest == {"engine-tools", "test-docker", "kubernetes-tools", "test-kubernetes"}
 
 
+def test_the_platform_check_runs_the_versions_share_of_the_planted_bugs() -> None:
+    assert "Mutants/rotation.py" in recipes("check-platforms")["test-mutants"]
+
+
 @pytest.mark.parametrize(("directory", "subject"), [
     (".build-prometheus3", "AlertRuleTests"), (".build-prometheus3", "test_server_notifications"), (".build-blackbox", "check_conditions")])
 def test_a_test_of_a_newer_program_finds_that_one_first(directory: str, subject: str) -> None:
