@@ -40,10 +40,13 @@ ENGINES ?= 1
 with_engines = $(if $(filter 0,$(ENGINES)),,$(1))
 
 PLATFORM_TOOLS := servers test-tools check-tools $(PYTHON_READY) linters version-tools package-tools deploy-tools fresh-tools $(NEWEST)
-PLATFORM_TOOLS += mutant-tools $(BLACKBOX_WITH_CEL) .build-actionlint/bin/actionlint .build-arm64/toolchain.complete
+PLATFORM_TOOLS += fuzz-tools mutant-tools $(BLACKBOX_WITH_CEL) .build-actionlint/bin/actionlint .build-arm64/toolchain.complete
 
-## runs the installations, the container engines, arm64, other versions of libraries, and planted bugs (root)
+## runs the installations, the container engines, arm64, other versions of libraries, the fuzzers and planted bugs (root)
 check-platforms: export PLATFORM_CHECK := 1
+check-platforms: export override FUZZ :=
+check-platforms: export override FUZZ_OPTIONS :=
+check-platforms: export override FUZZ_SECONDS := 120
 check-platforms:
 	$(begin_check)
 	@exec $(RUN_STAGES) \
@@ -53,4 +56,5 @@ check-platforms:
 		$(call with_engines,'docker 90: test-docker') \
 		'versions 45: test-versions test-arm64 lint-workflows' \
 		'fresh 45: test-fresh' \
+		'fuzzing 30: fuzz' \
 		'mutants 120: test-mutants'

@@ -45,4 +45,8 @@ jobs:
             .build-check-release
             .build-check-platforms
             .build-nights
+            .build-fuzz/*/crash-*
+            .build-fuzz/*/leak-*
+            .build-fuzz/*/oom-*
+            .build-fuzz/*/timeout-*
           include-hidden-files: true

@@ -40,7 +40,7 @@ def recipes(check: str) -> dict[str, str]:
 
 
 def suites(check: str) -> dict[str, str]:
-    return {name: recipe for name, recipe in recipes(check).items() if re.fullmatch("test-(?!tools|bundle).*|simulate|lint-.*", name)}
+    return {name: recipe for name, recipe in recipes(check).items() if re.fullmatch("test-(?!tools|bundle).*|simulate|fuzz|lint-.*", name)}
 
 
 @pytest.mark.parametrize("check", CHECKS)
@@ -83,6 +83,15 @@ def test_the_release_check_builds_nothing_in_debug_mode_and_tests_the_release_pr
 def test_the_platforms_can_be_checked_without_the_engines() -> None:
     everything, rest = ({one for stage in stages("check-platforms", f"ENGINES={value}") for one in stage.targets} for value in (1, 0))
     assert everything - rest == {"engine-tools", "test-docker", "kubernetes-tools", "test-kubernetes"}
+
+
+def test_the_platform_check_runs_each_fuzzer_for_two_minutes_whatever_the_caller_has_set() -> None:
+    # In place of the stages, the recipe starts what the job of `fuzz` would.
+    stand_in = "RUN_STAGES=env -u MAKEFLAGS -u MFLAGS sh -c 'make --dry-run fuzz'"
+    command = ["make", "check-platforms", "begin_check=", stand_in, "FUZZ=frames", "FUZZ_SECONDS=1", "FUZZ_OPTIONS=--help"]
+    output = subprocess.check_output(command, cwd=ROOT, env={"PATH": os.environ["PATH"]}, text=True)
+    assert re.findall(r"Fuzzing/run (.*?) *$", output, re.MULTILINE) == ["--seconds 120"]
+    assert "fuzz" in suites("check-platforms")
 
 
 def test_the_platform_check_runs_the_versions_share_of_the_planted_bugs() -> None:
