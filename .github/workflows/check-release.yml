@@ -12,7 +12,8 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 330
+    # The most that GitHub allows a job.
+    timeout-minutes: 360
     container:
       image: swift:6.3-bookworm
       # The tests make network namespaces and mounts, and some wait until an orphaned process is reaped.
