@@ -44,7 +44,7 @@ def compile_all(names, instrumented, known):
 
 
 def compile_swift(name, files, instrumented, known):
-    needed = compile_all(matches(r"^(?:\w+ )?import (\w+)$", files) & MODULES.keys(), instrumented, known)
+    needed = compile_all(matches(r"^(?:@?\w+ )*import (\w+)$", files) & MODULES.keys(), instrumented, known)
     flags = instrumented.get(name, ["-Onone"])
     output = cached(name, files, [[*SWIFTC, *flags, *includes(needed), "-module-name", name, "-emit-module", "-c", "-o", "all.o", *files]])
     return needed | {Module(output, output)}
