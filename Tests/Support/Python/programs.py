@@ -58,14 +58,26 @@ def samples(scrape):
 
 
 def eventually(check, seconds=120, pause=0.5):
-    """Repeats `check` until it stops failing, and returns its result. After `seconds`, its failure is raised."""
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
+    """Repeats `check` until it stops failing, and returns its result. After `seconds`, its failure is raised.
+
+    A `pause` below 0.1 s is kept exactly, for a state that passes quickly. Any other grows by `rest`.
+    """
+    began = time.monotonic()
+    while (asked := time.monotonic()) < began + seconds:
         try:
             return check()
         except (AssertionError, OSError):
-            time.sleep(pause)
+            time.sleep(pause if pause < 0.1 else max(pause, rest(began, asked)))
     return check()
+
+
+def rest(began, asked):
+    """The seconds to pause in a wait that `began` at one monotonic time, and last `asked` at another.
+
+    Asking costs more CPU than the nodes need otherwise. So the pause grows with the wait, and with the time that an answer takes.
+    """
+    now = time.monotonic()
+    return max(min((now - began) / 10, 0.5), min(2 * (now - asked), 2))
 
 
 def free_addresses(count):

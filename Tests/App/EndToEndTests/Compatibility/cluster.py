@@ -13,6 +13,7 @@ from datetime import UTC, datetime, timedelta
 import responses
 from preload import shifted_clock
 from program import HANG_SECONDS, Program
+from programs import rest
 from source import Source
 
 # An address of its own keeps these ports free of other tests, also while a node is down.
@@ -246,11 +247,12 @@ class Cluster:
         self.until(has_all, lambda: "\n".join(sorted(set(lines) - self.seen)))
 
     def until(self, condition: Callable[[], bool], missing: Callable[[], str]) -> None:
-        deadline = time.monotonic() + HANG_SECONDS
+        began = asked = time.monotonic()
         while not condition():
-            if time.monotonic() > deadline:
+            if time.monotonic() > began + HANG_SECONDS:
                 raise SystemExit(f"released, and now missing:\n{missing()}\n\n{self.program.logs()}")
-            time.sleep(0.4)
+            time.sleep(max(0.4, rest(began, asked)))
+            asked = time.monotonic()
 
     def request(self, name: str, method: str, path: str, body: str = "", admin: bool = False) -> tuple[int, str]:
         connection = http.client.HTTPConnection(self.web[name], timeout=HANG_SECONDS)
