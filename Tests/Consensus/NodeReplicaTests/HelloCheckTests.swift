@@ -41,7 +41,7 @@ struct HelloCheckTests {
         var hello = Guests.hello("b", incarnation: 2)
         hello.featureLevel = level
         let refusal = HelloCheck(own: Guests.hello("a", incarnation: 1), expected: nil).refusal(of: hello)
-        #expect(refusal?.text.contains(#"install 2.1.0 on "a" first"#) == (level < 13 ? true : nil))
+        #expect(refusal?.text.contains(#"install \#(level < 12 ? "2.0.0" : "2.1.0") on "a" first"#) == (level < 13 ? true : nil))
     }
 
     @Test func `another cluster is refused by name, and by identity when both have one`() {

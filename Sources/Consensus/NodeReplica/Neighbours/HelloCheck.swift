@@ -82,11 +82,13 @@ struct HelloCheck {
             // This node has been upgraded already, so the advice must not stop another node that the quorum needs.
             let old: String = "\"\(hello.memberName)\""
             let new: String = "\"\(own.memberName)\""
+            // Each release meets only the one before it. Level 12 is that of 2.0.0.
+            let next: String = hello.featureLevel < 12 ? "2.0.0" : "2.1.0"
             return Refusal(
                 cause: .protocolVersion,
                 text: """
                     \(old) runs version \(hello.programVersion), and \(new) runs \(own.programVersion), which needs 2.1.0 or later on all \
-                    nodes. If most voters run a version before 2.1.0, install 2.1.0 on \(new) first, and then on the others, one at a \
+                    nodes. If most voters run a version before \(next), install \(next) on \(new) first, and then on the others, one at a \
                     time. Otherwise upgrade \(old). Or stop all nodes, and upgrade them together. Their data is kept
                     """)
         }
