@@ -47,7 +47,7 @@ public struct AlertSender: Equatable, Sendable {
 
     /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
     public func hasSettings(of heartbeat: Alert) -> Bool {
-        // `--alert.warnings` must stay out of the checksum, because nodes of version 2.0.0 compare that with their own.
+        // `--alert.warnings` must stay out of the checksum, because nodes of the last release compare that with their own.
         heartbeat.annotations.value(of: "settings") == checksum && heartbeat.annotations.value(of: "sends_warnings") == "\(sendsWarnings)"
     }
 

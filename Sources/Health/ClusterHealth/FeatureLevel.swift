@@ -75,8 +75,7 @@ extension ClusterHealthView {
     /// The level to which the leader should raise `TargetSet.requiredLevel`, so that labels which targets already have take effect. These
     /// are the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.
     public var dueLevel: UInt32? {
-        let ofChecks: [UInt32] = [targetSet.levelOfChecks, min(targetSet.levelOfChecks, FeatureLevel.checks)]
-        let wanted: [UInt32] = ofChecks + (targetSet.hasWaitingProbers ? [FeatureLevel.probers] : [])
+        let wanted: [UInt32] = [targetSet.levelOfChecks] + (targetSet.hasWaitingProbers ? [FeatureLevel.probers] : [])
         return wanted.first { $0 > targetSet.requiredLevel && member(below: $0) == nil }
     }
 

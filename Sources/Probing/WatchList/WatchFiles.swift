@@ -20,8 +20,7 @@ public struct WatchFiles: Equatable, Sendable {
     /// How the file that `init` writes begins. That file has only comments, which is an error in any other file.
     public static let templateStart: String = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change"
 
-    /// The label of the example list for Kubernetes. Version 2.0 refuses the label, so the example cannot replace the list of pods that
-    /// still have to be upgraded.
+    /// The label of the example list for Kubernetes. Users' copies of that list have it.
     static let exampleLabel: String = "quorum_example"
     /// The example's target. A file that has only this target, with `exampleLabel`, is a template too. The label alone does not make one,
     /// because users keep it when they fill in their own addresses.

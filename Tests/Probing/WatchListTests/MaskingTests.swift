@@ -95,7 +95,7 @@ import Testing
         for name in [formerName, keyed + "?token=a"] { #expect(MaintenancePlan.Subject.target(name).covers(both.list.targets[0])) }
     }
 
-    /// Beside a member of version 2.0, which compares whole names, only a list can have the new mask.
+    /// Replicas of the last release find a parent by its new mask only for an import.
     @Test(arguments: [true, false], [true, false])
     func aChildFindsItsParentByAMaskOnlyIfAnImportHasMadeIt(isParentMasked: Bool, isParentImported: Bool) {
         func findsParent(at address: String) -> Bool {

@@ -5,7 +5,7 @@ public import RaftCore
 /// A maintenance that an operator has set directly ends by cluster time, which stops while all nodes are down. So after such a stop, the
 /// maintenance gets a `Deadline`. And for seven running days after the wall time has jumped ahead, expired plans are kept here.
 ///
-/// The value also says when each upcoming plan was made. The plan itself cannot, because version 2.0 would give it another digest.
+/// The value also says when each upcoming plan was made. The plan itself cannot, because that would change the digests of stored views.
 ///
 /// Replicas only store this value, and no digest covers it. `MaintenancePlanner` carries it out with ordinary entries.
 public struct MaintenanceDates: Equatable, Sendable {

@@ -67,8 +67,8 @@ extension Target {
 }
 
 extension Target.Check {
-    /// Whether every replica of a cluster with this required level takes the label for a check. Version 2.0 imports a label that it does
-    /// not know as an ordinary one, and all replicas must apply an entry alike.
+    /// Whether a replica of a cluster with this required level takes the label for a check. Version 2.0 has imported a label that it did
+    /// not know as an ordinary one. Stored entries must apply as they did then, and new ones as on a replica of the last release.
     func isKnown(atRequiredLevel required: UInt32) -> Bool { level <= max(required, FeatureLevel.checks) }
 }
 
