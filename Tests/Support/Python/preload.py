@@ -1,5 +1,6 @@
 """Small C libraries that stand between a program and the C library."""
 
+import json
 import subprocess
 from pathlib import Path
 
@@ -8,7 +9,9 @@ def preloaded(source, directory):
     """Compiles `source` into `directory`, and returns the words that start a command with it."""
     library = directory / f"{source.stem}.so"
     if not library.exists():
-        subprocess.run(["clang", "-shared", "-fPIC", "-O", "-o", library, source], check=True)
+        # Swift's own clang need not be on the PATH.
+        resources = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["paths"]["runtimeResourcePath"]
+        subprocess.run([Path(resources).parents[1] / "bin/clang", "-shared", "-fPIC", "-O", "-o", library, source], check=True)
     return ["env", f"LD_PRELOAD={library}"]
 
 
