@@ -51,7 +51,7 @@ UPGRADES += Tests/Consensus/Acceptance/check_membership.py
 ## runs this version beside the former one, and upgrades during outages: FORMER=COMMIT (root)
 test-upgrade: $(CHECK_READY) former-program former-source
 	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" \
-		$(CHECK) --dist=loadfile --no-loadscope-reorder --numprocesses=5 $(UPGRADES)
+		$(CHECK) --dist=loadfile --no-loadscope-reorder --numprocesses=4 $(UPGRADES)
 
 # It limits the time without a view, so `check-release` runs it alone. There, the laboratory shares the release program's modules.
 ## upgrades and downgrades three nodes while they are scraped: FORMER=COMMIT
