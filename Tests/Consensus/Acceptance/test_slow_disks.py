@@ -26,7 +26,8 @@ def test_the_leader_stays_and_a_dead_target_is_shown_and_so_is_a_dead_leader(sta
     cluster.wait_for({target: "up"})
     leader = eventually(cluster.leader)
     before = term(cluster, leader)
-    slow_down(cleanup, cluster.running.values(), DELAY)
+    # The leader is last, because it hands over while the other disks are fast.
+    slow_down(cleanup, [cluster.running[name] for name in sorted("abc", key=lambda name: name == leader)], DELAY)
     server.close()
 
     def shows(member, state):
