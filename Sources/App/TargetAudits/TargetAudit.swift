@@ -91,7 +91,7 @@ package struct TargetAudit {
 
     /// A hint to append to the message about a parent that does not exist.
     private static func hint(about parent: String, among all: [Target], _ titles: TargetTitles) -> String {
-        let meant: [String] = titles.positions(meantBy: parent).prefix(3).map { all[$0].name.quoted }
+        let meant: [String] = titles.positions(meantBy: parent, comparesSecrets: false).prefix(3).map { all[$0].name.quoted }
         guard meant.isEmpty else { return "; the label takes the parent's name, so write \(Words.list(meant, joinedBy: "or"))" }
         let words: [Substring] = parent.split { ",; ".contains($0) }
         let namesSeveral: Bool = parent.contains(",") || words.prefix(3).count { word in all.contains { $0.name == word } } > 1

@@ -109,7 +109,7 @@ extension Documents {
         }
     }
 
-    func labels(of status: TargetStatus) -> [Target.Label] { revealsChecks ? status.target.labels : status.published.labels }
+    func labels(of status: TargetStatus) -> [Target.Label] { revealsSecrets ? status.target.labels : status.published.labels }
 
     func document(_ status: TargetStatus, _ view: ClusterHealthView, _ losses: [ProberLoss], _ dependents: [Int: [Int]]) -> TargetDocument {
         let target: Target = status.target

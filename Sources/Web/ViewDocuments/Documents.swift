@@ -10,8 +10,8 @@ package struct Documents: Sendable {
     package let clusterName: String
     package let freshness: ViewFreshness
     package let reader: ViewReader = ViewReader()
-    /// Whether checks are shown with their secrets, as on the admin socket.
-    package var revealsChecks: Bool = false
+    /// Whether the reader may know the targets' secrets, as on the admin socket.
+    package var revealsSecrets: Bool = false
     let explainer: (any OwnResults)?
     private let version: String
 

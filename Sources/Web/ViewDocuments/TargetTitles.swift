@@ -67,8 +67,11 @@ package struct TargetTitles: Sendable {
 
     /// Finds the targets that a user's text refers to. Tries exact names first, then titles, and then names and addresses without their
     /// scheme or a suffix such as `#icmp`.
-    package func positions(meantBy text: String) -> [Int] {
-        if let exact = position(named: text) { return [exact] }
+    ///
+    /// - Parameter comparesSecrets: whether a secret in the text must be that of the target's address. Only the admin socket may pass true,
+    ///   because a match confirms a guess. Otherwise the secret is compared only with the checksum that the target's name publishes.
+    package func positions(meantBy text: String, comparesSecrets: Bool) -> [Int] {
+        if let exact = position(named: text, comparesSecrets: comparesSecrets) { return [exact] }
         // Also try the names with their secrets masked, because alerts and events link to them in that form.
         let masked: [Int] =
             text.contains(Redaction.mask)
@@ -76,13 +79,8 @@ package struct TargetTitles: Sendable {
         guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
-        // An address without its module still tells apart the targets that differ only in a secret, if their names do.
-        let starts: [String] = MaskedName.candidates(for: text).flatMap { [$0.text() + "#", text + "#"] }
-        let probed: [Int] = starts.isEmpty ? [] : targets.indices.filter { starts.contains(where: targets[$0].name.hasPrefix) }
-        guard probed.isEmpty else { return probed }
-        // Mask secrets before comparing addresses. Otherwise a client could guess the token in an address, and a match would confirm the
-        // guess.
-        let wanted: Substring = Self.bare(Redaction.address(text))
+        guard Redaction.address(text) == text else { return positions(withSecretOf: text, comparesSecrets: comparesSecrets) }
+        let wanted: Substring = Self.bare(text)
         let prefixes: [String] = ["#", "/#", "@"].map { String(wanted) + $0 }
         return targets.indices.filter { position in
             let name: Substring = Self.bare(targets[position].name)
@@ -91,15 +89,16 @@ package struct TargetTitles: Sendable {
         }
     }
 
-    /// Like `positions(meantBy:)`, but also finds a renamed target by the old name that its alert still has.
+    /// Like `positions(meantBy:comparesSecrets:)`, but also finds a renamed target by the old name that its alert still has.
     ///
     /// A user may copy the old name from the alert into `maintenance on`, and give it to `maintenance off` after the alert is resolved. The
     /// old name therefore works for as long as the history keeps the alert's `ClosedPage`.
-    package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
-        if let exact = position(named: text) { return [exact] }
-        let meant: [Int] = positions(meantBy: text)
-        let masked: String = Redaction.prose(text)
-        func fits(_ outage: Outage.Details) -> Bool { outage.page.map { Redaction.prose($0.subject.name) == masked } ?? false }
+    package func positions(meantBy text: String, in view: ClusterHealthView, comparesSecrets: Bool) -> [Int] {
+        if let exact = position(named: text, comparesSecrets: comparesSecrets) { return [exact] }
+        let meant: [Int] = positions(meantBy: text, comparesSecrets: comparesSecrets)
+        func fits(_ outage: Outage.Details) -> Bool {
+            outage.page.map { $0.subject.name == text || Redaction.prose($0.subject.name) == text } ?? false
+        }
         let renamed: [Int] = OpenOutages(undecided: view).targets.filter {
             $0.details.page?.subject.name != targets[$0.position].name && fits($0.details)
         }.map(\.position)
@@ -133,9 +132,53 @@ package struct TargetTitles: Sendable {
     }
 
     /// The target of this name, or the one that the name gives when it is masked.
-    private func position(named name: String) -> Int? {
+    private func position(named name: String, comparesSecrets: Bool) -> Int? {
         if let exact = targets.firstIndex(where: { $0.name == name }) { return exact }
-        return MaskedName.candidates(for: name).compactMap { mask in targets.firstIndex { mask.matches($0.name) } }.first
+        for mask in MaskedName.candidates(for: name) {
+            let found: [Int] = targets.indices.filter { position in
+                mask.matches(targets[position].name) && !(comparesSecrets && Self.hasOtherSecret(targets[position], than: name))
+            }
+            // If the checksums of two imports collide, only the later import gets a longer one.
+            if let longest = found.max(by: { targets[$0].name.count < targets[$1].name.count }) { return longest }
+        }
+        return nil
+    }
+
+    /// The targets that a text with a secret refers to, if the text is no whole name.
+    private func positions(withSecretOf text: String, comparesSecrets: Bool) -> [Int] {
+        let starts: [String] = MaskedName.candidates(for: text).flatMap { [$0.text() + "#", text + "#"] }
+        let probed: [Int] = targets.indices.filter { position in
+            let target: Target = targets[position]
+            return starts.contains(where: target.name.hasPrefix) && !(comparesSecrets && Self.hasOtherSecret(target, than: text))
+        }
+        guard probed.isEmpty else { return probed }
+        let wanted: Substring = Self.bare(text)
+        if comparesSecrets { return targets.indices.filter { Self.bare(targets[$0].address) == wanted } }
+        let masked: Substring = Self.bare(Redaction.address(text))
+        let spellings: [String] = [text, String(wanted), "http://\(wanted)", "https://\(wanted)"]
+        let names: [String] = spellings.compactMap { MaskedName($0)?.text() }
+        return targets.indices.filter { position in
+            let target: Target = targets[position]
+            guard Self.bare(target.publishedAddress) == masked else { return false }
+            // A name such as `shop` says nothing about the secret, so every guess must get the same response.
+            guard MaskedName.outline(of: target.name) != nil else { return true }
+            return names.contains { target.name == $0 || target.name.hasPrefix($0 + "#") || target.name.hasPrefix($0 + "@") }
+        }
+    }
+
+    /// Whether the target's address has another secret in the place of the text's secret. A name's checksum cannot rule that out: among
+    /// 5,000 tenants, one of fourteen unlisted URLs has the checksum of a listed one.
+    private static func hasOtherSecret(_ target: Target, than text: String) -> Bool {
+        // A text with a mask lacks a part of the secret, and the stored address has escapes in place of spaces and other characters.
+        let isComparable: Bool = !MaskedName.hasMask(text) && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+        guard isComparable, path(of: target.publishedAddress) == path(of: Redaction.address(text)) else { return false }
+        return path(of: target.address) != path(of: text)
+    }
+
+    /// The path and the query of an address or a name.
+    private static func path(of text: String) -> Substring {
+        let whole: Substring = bare(String(text.prefix { $0 != "#" }))
+        return whole.drop { $0 != "/" && $0 != "?" }
     }
 
     /// Measures how much two texts differ: the length of the longer one without their common prefix and suffix.

@@ -45,15 +45,18 @@ import Testing
 
     @Test(arguments: [
         ("https://shop.example/", [1]), ("shop.example", [1]), ("h1", [3]), ("h1 (icmp)", [2]), ("10.0.0.7:5432", [4]), ("Web shop", [5]),
-        ("http://a/?token=guess", [6]), ("http://a/?token=secret", [6]), ("db05", []),
+        ("http://a/?token=guess", []), ("http://a/?token=xxxxx", [6]), ("db05", []),
     ])
-    func `any unambiguous name finds its target`(text: String, positions: [Int]) { #expect(titles.positions(meantBy: text) == positions) }
+    func `any unambiguous name finds its target`(text: String, positions: [Int]) {
+        #expect(titles.positions(meantBy: text, comparesSecrets: true) == positions)
+        #expect(titles.positions(meantBy: text, comparesSecrets: false) == positions)
+    }
 
     @Test func `the masked name in a link finds its target`() {
         let address: String = "http://a/?token=secret"
         let twins: TargetTitles = TargetTitles([Self.target(address + "#web", address, module: "web"), Self.target(address, address)])
-        #expect(twins.positions(meantBy: "http://a/?token=xxxxx#web") == [0])
-        #expect(twins.positions(meantBy: "http://a/?token=xxxxx") == [1])
+        #expect(twins.positions(meantBy: "http://a/?token=xxxxx#web", comparesSecrets: false) == [0])
+        #expect(twins.positions(meantBy: "http://a/?token=xxxxx", comparesSecrets: false) == [1])
     }
 
     @Test(arguments: [
@@ -67,7 +70,7 @@ import Testing
 
     @Test func `an ambiguous name gets the titles that it fits`() {
         let twins = TargetTitles(["icmp", "ssh"].map { Self.target("h1#\($0)", "h1", module: $0) })
-        let text = twins.ambiguity(of: "h1", twins.positions(meantBy: "h1"))
+        let text = twins.ambiguity(of: "h1", twins.positions(meantBy: "h1", comparesSecrets: true))
         #expect(text == #""h1" fits 2 targets; did you mean "h1 (icmp)" or "h1 (ssh)"?"#)
     }
 }

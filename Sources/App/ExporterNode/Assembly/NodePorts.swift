@@ -77,11 +77,13 @@ struct NodePorts {
     func adminServer() throws -> MetricsServer {
         let path: String = parts.configuration.adminSocketPath
         var reading: WebRoutes = parts.webRoutes
-        reading.documents.revealsChecks = true
+        reading.documents.revealsSecrets = true
+        var events: TimelineRoute = timeline
+        events.web = reading
         let recorded: [Route] = (operations.routes + [parts.reloader.route(isAllowed: true)]).map { commands.recording($0) }
         let probe = ListedProbeRoute(admin: operations, settings: parts.core.watcher.settings)
         return try MetricsServer(
-            socketPath: path, routes: reading.routes + recorded + [timeline.adminRoute, probe.route, timeline.route],
+            socketPath: path, routes: reading.routes + recorded + [events.adminRoute, probe.route, events.route],
             limits: AdminRoutes.limits, logger: parts.logger,
             onListening: { [count, logger = parts.logger] in
                 logger.debug("takes the commands of operators at \(path)")

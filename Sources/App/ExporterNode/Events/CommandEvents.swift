@@ -81,6 +81,7 @@ struct CommandEvents: Sendable {
     }
 
     private func subjects(of request: WebRequest) -> [String] {
-        (try? admin.maintained(request).names) ?? [request.queryValue("member") ?? request.queryValue("to")].compactMap(\.self)
+        let named: String? = request.queryValue("member") ?? request.queryValue("to")
+        return (try? admin.maintained(request).names) ?? [named?.published].compactMap(\.self)
     }
 }

@@ -9,7 +9,7 @@ import ViewDocuments
 
 /// Serves the merged timeline.
 struct TimelineRoute: Sendable {
-    let web: WebRoutes
+    var web: WebRoutes
     let exchange: TimelineExchange
     /// The value of `--events.responses`.
     let keepsResponses: Bool
@@ -27,7 +27,7 @@ struct TimelineRoute: Sendable {
         var query: EventQuery = try Self.query(request)
         var advice: String? = nil
         if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
-            let meant: [Int] = titles.positions(meantBy: text, in: view)
+            let meant: [Int] = titles.positions(meantBy: text, in: view, comparesSecrets: web.documents.revealsSecrets)
             if let ambiguity = titles.ambiguity(of: text, meant) { throw HTTPError.badRequest(verbatim: ambiguity) }
             query.subject = meant.first.map { web.documents.reader.reading(of: view)[$0].name } ?? text
             if meant.isEmpty { advice = "No target or node is called \"\(Redaction.address(text))\" now; \(titles.advice(for: text))" }

@@ -29,7 +29,8 @@ extension WebRoutes {
         let freshness = freshness(of: snapshot)
         var document: TargetDetailDocument
         let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
-        let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
+        let isNode: Bool = view.rows.contains { $1.name == name }
+        let meant: [Int] = isNode ? [] : titles.positions(meantBy: name, in: view, comparesSecrets: documents.revealsSecrets)
         if meant.count == 1, let position = meant.first {
             let asksProbers = request.queryValue("probers") != "false"
             document = asksProbers ? await detailWithProbers(ofTargetAt: position, view) : documents.detail(ofTargetAt: position, view, nil)
@@ -69,7 +70,7 @@ extension WebRoutes {
         }
         let view: ClusterHealthView = driver.snapshot.view
         let titles: TargetTitles = documents.reader.titles(of: view.targetSet)
-        let meant: [Int] = titles.positions(meantBy: name, in: view)
+        let meant: [Int] = titles.positions(meantBy: name, in: view, comparesSecrets: documents.revealsSecrets)
         guard meant.count == 1, let responseTimes else {
             let message: String =
                 titles.ambiguity(of: name, meant) ?? "no target is called \"\(name.published)\"; \(titles.advice(for: name))"

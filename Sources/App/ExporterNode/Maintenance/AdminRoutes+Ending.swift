@@ -19,6 +19,8 @@ extension AdminRoutes {
             // Pass an unknown name on to the leader. The target may be new, or may have been removed since its maintenance was planned.
             guard error.status == 409, let name = request.queryValue("member") else { throw error }
             subject = .target(name)
+            // The leader compares only checksums, so it would take an unlisted URL for a listed one with the same checksum.
+            if driver.snapshot.view.targetSet.targets.contains(where: subject.covers) { throw error }
         }
         let outcome: OperatorOutcome = await end(subject, onlyPlans: onlyPlans, within: budget(of: request))
         switch outcome {

@@ -112,7 +112,7 @@ extension AdminRoutes {
         let targetSet = view.targetSet
         guard !targetSet.targets.isEmpty else { throw refusal }
         let titles: TargetTitles = reader.titles(of: targetSet)
-        let meant: [Int] = titles.positions(meantBy: name, in: view)
+        let meant: [Int] = titles.positions(meantBy: name, in: view, comparesSecrets: true)
         if meant.count == 1 { return .targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]]) }
         let message =
             titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)

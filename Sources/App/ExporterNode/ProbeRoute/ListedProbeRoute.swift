@@ -20,7 +20,7 @@ struct ListedProbeRoute: Sendable {
         let view: ClusterHealthView = admin.driver.snapshot.view
         let name: String = request.queryValue("target") ?? ""
         let titles: TargetTitles = admin.reader.titles(of: view.targetSet)
-        let meant: [Int] = titles.positions(meantBy: name)
+        let meant: [Int] = titles.positions(meantBy: name, comparesSecrets: true)
         guard meant.count == 1 else {
             let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
             throw HTTPError(404, "not_found", message)

@@ -73,7 +73,7 @@ extension AdminRoutes {
         guard let name = request.queryValue("target") else { return "" }
         let titles: TargetTitles = reader.titles(of: targetSet)
         let selection: PublicSelection = PublicSelection(targetSet.targets)
-        let meant: [Int] = titles.positions(meantBy: name)
+        let meant: [Int] = titles.positions(meantBy: name, comparesSecrets: true)
         let shown: [Int] = meant.filter { selection.title(at: $0) != nil }
         guard let title = shown.first.flatMap(selection.title) else {
             let cause: String = meant.isEmpty ? "no target is named \(name)" : "\(name) is not on the public page"

@@ -1,0 +1,69 @@
+import ClusterHealth
+import Testing
+
+@testable import ViewDocuments
+
+/// Targets whose addresses differ only in a secret.
+@Suite struct MaskedTargetTests {
+    private static func url(_ number: Int) -> String {
+        "https://a.example/tenants/550e8400-e29b-41d4-a716-4466\(10_000_000 + number)/health"
+    }
+
+    private static func name(_ address: String, bits: Int = 16) -> String { MaskedName(address: address)?.text(bits: bits) ?? address }
+
+    private static func tenant(_ number: Int, member: String? = nil, suffix: String = "", bits: Int = 16) -> Target {
+        Target(name: member ?? name(url(number), bits: bits) + suffix, address: url(number), probe: .http)
+    }
+
+    /// Two tenants whose names have the same checksum of 16 bits. Such a pair is expected among the first few hundred.
+    private static func colliding() throws -> (first: Int, second: Int) {
+        var numbers: [String: Int] = [:]
+        var pair: (first: Int, second: Int)?
+        for number in 0...65_536 where pair == nil {
+            if let first = numbers.updateValue(number, forKey: name(url(number))) { pair = (first: first, second: number) }
+        }
+        return try #require(pair)
+    }
+
+    @Test(arguments: [true, false]) func anUnlistedURLIsNotTakenForAListedOne(comparesSecrets: Bool) {
+        for suffix in ["", "#http_2xx", "@blackbox"] {
+            let titles = TargetTitles([Self.tenant(1, suffix: suffix)])
+            func found(_ text: String) -> [Int] { titles.positions(meantBy: text, comparesSecrets: comparesSecrets) }
+            #expect(found(Self.url(2)) == [] && found(String(Self.url(2).dropFirst(8))) == [], "\(suffix)")
+            #expect(found(Self.url(1)) == [0] && found(String(Self.url(1).dropFirst(8))) == [0], "\(suffix)")
+        }
+    }
+
+    @Test func onlyTheAdminSocketComparesTheSecretOfANamedTarget() {
+        let titles = TargetTitles([Self.tenant(1, member: "shop"), Self.tenant(2, member: "lab")])
+        let urls: [String] = [1, 2, 3].map(Self.url)
+        let onSocket: [[Int]] = urls.map { titles.positions(meantBy: $0, comparesSecrets: true) }
+        let onWebPort: [[Int]] = urls.map { titles.positions(meantBy: $0, comparesSecrets: false) }
+        #expect(onSocket == [[0], [1], []])
+        #expect(onWebPort == [[0, 1], [0, 1], [0, 1]])
+    }
+
+    @Test func anEqualChecksumIsNotEnoughOnTheAdminSocket() throws {
+        let pair = try Self.colliding()
+        for suffix in ["", "#http_2xx"] {
+            let titles = TargetTitles([Self.tenant(pair.first, suffix: suffix)])
+            #expect(titles.positions(meantBy: Self.url(pair.second), comparesSecrets: true) == [])
+            #expect(titles.positions(meantBy: Self.url(pair.second), comparesSecrets: false) == [0], "no guess is refuted")
+        }
+    }
+
+    @Test(arguments: [true, false]) func theLongerChecksumCounts(comparesSecrets: Bool) throws {
+        let pair = try Self.colliding()
+        let titles = TargetTitles([Self.tenant(pair.first), Self.tenant(pair.second, bits: 64)])
+        #expect(titles.positions(meantBy: Self.url(pair.first), comparesSecrets: comparesSecrets) == [0])
+        #expect(titles.positions(meantBy: Self.url(pair.second), comparesSecrets: comparesSecrets) == [1])
+    }
+
+    @Test func eachOfFiftyTenantsIsFoundByItsURLAndNoOtherIs() {
+        let titles = TargetTitles((0..<50).map { Self.tenant($0, member: $0 % 2 == 0 ? nil : "t\($0)") })
+        for number in 0..<100 {
+            let expected: [Int] = number < 50 ? [number] : []
+            #expect(titles.positions(meantBy: Self.url(number), comparesSecrets: true) == expected)
+        }
+    }
+}
