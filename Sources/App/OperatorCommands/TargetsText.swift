@@ -1,3 +1,4 @@
+import Diagnostics
 import StatusDocuments
 
 /// Targets as `status` and `watch list` print them.
@@ -82,7 +83,8 @@ struct TargetsText {
         let reason =
             (target.cause ?? target.reason.map(Words.reason)).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
         let title: String = target.title ?? target.name
-        let address: String? = title == target.address || title.hasPrefix(target.address + " (") ? nil : target.address
+        let isAddress: Bool = title.contains(Redaction.mask) || title == target.address || title.hasPrefix(target.address + " (")
+        let address: String? = isAddress ? nil : target.address
         let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != target.address }
         let place = [address, LabelsDocument(labels.map { ($0.name, $0.value) }).text].compactMap { $0 }.filter { !$0.isEmpty }.joined(
             separator: " ")

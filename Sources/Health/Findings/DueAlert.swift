@@ -45,7 +45,7 @@ public struct DueAlert: Sendable {
     /// - Parameter address: the target's current published address. It can differ from the alert's label `address`, which is fixed when
     ///   the page becomes due.
     public static func summary(_ title: String, at address: String, cause: String) -> String {
-        let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
+        let isAddress: Bool = title.contains("://") || MaskedName.hasMask(title) || title == address || title.hasPrefix(address + " (")
         return "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)"
     }
 

@@ -3,7 +3,8 @@ import Diagnostics
 import ProbeKinds
 import WatchList
 
-/// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address.
+/// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address with the
+/// ends of its long keys.
 package struct TargetTitles: Sendable {
     /// The titles, in the order of the target set.
     package private(set) var all: [String]
@@ -22,22 +23,7 @@ package struct TargetTitles: Sendable {
     /// - Complexity: O(targets)
     package init(_ targets: [Target]) {
         self.targets = targets
-        all = targets.map { $0.chosenTitle ?? $0.plainName }
-        let plain: [String] = all
-        for twins in Dictionary(grouping: plain.indices, by: { plain[$0] }).values where twins.count > 1 {
-            let qualifiers: [(Target) -> String] = [
-                \.probedModule, { $0.hostname.isEmpty ? $0.probedModule : $0.hostname }, \.plainName, \.owner,
-            ]
-            let telling: ((Target) -> String)? = qualifiers.first { qualifier in
-                Set(twins.map { qualifier(targets[$0]) }).count == twins.count
-            }
-            for position in twins {
-                let target: Target = targets[position]
-                let name: String = Redaction.prose(target.name)
-                let qualifier: String? = telling?(target) ?? target.chosenTitle.map { _ in name }
-                all[position] = qualifier.map { "\(plain[position]) (\($0))" } ?? name
-            }
-        }
+        all = Self.titles(of: targets) { $0.addingKeyEnds(to: $0.plainName) }
         for (target, title) in zip(targets, all) where title != target.name { byName[target.name] = title }
         for target in targets {
             if Redaction.address(target.name) != target.name { unmasked.insert(target.name) }
@@ -79,6 +65,10 @@ package struct TargetTitles: Sendable {
         guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
+        // A script may have a title without the ends of its keys, as version 2.1 has shown it.
+        let plain: [String] = MaskedName.hasMask(text) ? Self.titles(of: targets) { $0.plainName } : []
+        let plainlyTitled: [Int] = plain.indices.filter { plain[$0] == text }
+        guard plainlyTitled.isEmpty else { return plainlyTitled }
         guard Redaction.address(text) == text else { return positions(withSecretOf: text, comparesSecrets: comparesSecrets) }
         let wanted: Substring = Self.bare(text)
         let prefixes: [String] = ["#", "/#", "@"].map { String(wanted) + $0 }
@@ -129,6 +119,27 @@ package struct TargetTitles: Sendable {
         }
         let shown: [String] = near.sorted { $0 < $1 }.prefix(3).map { "\"\($0.title)\"" }
         return shown.isEmpty ? "'quorum-exporter watch list' shows the targets" : "did you mean \(shown.joined(separator: " or "))?"
+    }
+
+    /// - Parameter shortName: what a target without `quorum_title` is called, unless another target is called the same.
+    private static func titles(of targets: [Target], shortName: @escaping (Target) -> String) -> [String] {
+        let plain: [String] = targets.map { $0.chosenTitle ?? shortName($0) }
+        var all: [String] = plain
+        for twins in Dictionary(grouping: plain.indices, by: { plain[$0] }).values where twins.count > 1 {
+            let qualifiers: [(Target) -> String] = [
+                \.probedModule, { $0.hostname.isEmpty ? $0.probedModule : $0.hostname }, shortName, \.owner,
+            ]
+            let telling: ((Target) -> String)? = qualifiers.first { qualifier in
+                Set(twins.map { qualifier(targets[$0]) }).count == twins.count
+            }
+            for position in twins {
+                let target: Target = targets[position]
+                let name: String = Redaction.prose(target.name)
+                let qualifier: String? = telling?(target) ?? target.chosenTitle.map { _ in name }
+                all[position] = qualifier.map { "\(plain[position]) (\($0))" } ?? name
+            }
+        }
+        return all
     }
 
     /// The target of this name, or the one that the name gives when it is masked.

@@ -66,4 +66,45 @@ import Testing
             #expect(titles.positions(meantBy: Self.url(number), comparesSecrets: true) == expected)
         }
     }
+
+    @Test(arguments: [
+        ("https://a/t/550e8400-e29b-41d4-a716-446655449f3c/health", "https://a/t/xxxxx9f3c/health"),
+        ("https://a/v3/9aa3d95b3bc440fa88ea12eaa4456161", "https://a/v3/xxxxx6161"),
+        ("https://a/?token=9aa3d95b3bc440fa88ea12eaa4456161&full=1", "https://a/?token=xxxxx6161&full=1"),
+        ("https://a/9aa3d95b3bc440fa88ea/9bb3d95b3bc440fa88ea12eaa4456161?pw=a", "https://a/xxxxx/xxxxx6161?pw=xxxxx"),
+        ("https://a/v3/9aa3d95b3bc440fa88ea12eaa445616", "https://a/v3/xxxxx"), ("https://a/?token=short", "https://a/?token=xxxxx"),
+    ])
+    func aTitleHasTheEndOfALongKeyOnly(address: String, title: String) {
+        let titles = TargetTitles([Target(name: Self.name(address), address: address, probe: .http)])
+        #expect(titles.all == [title])
+        #expect(titles.positions(meantBy: title, comparesSecrets: true) == [0])
+    }
+
+    @Test func aChosenNameOrTitleGetsNoEndOfAKey() {
+        var titled: Target = Self.tenant(2)
+        titled.labels = [Target.Label(name: "quorum_title", value: "Lab")]
+        #expect(TargetTitles([Self.tenant(1, member: "shop"), titled]).all == ["shop", "Lab"])
+    }
+
+    @Test func fiftyTenantsHaveFiftyTitles() {
+        let titles = TargetTitles((0..<50).map { Self.tenant(1_000 + $0, bits: 64) })
+        let expected: [String] = (1_000..<1_050).map { "https://a.example/tenants/xxxxx\($0)/health" }
+        #expect(titles.all == expected)
+        #expect(titles.positions(meantBy: "https://a.example/tenants/xxxxx1050/health", comparesSecrets: true) == [])
+    }
+
+    @Test func tenantsWhoseKeysEndAlikeAreCalledByTheirNames() {
+        let targets: [Target] = [Self.tenant(1), Self.tenant(10_001)]
+        #expect(TargetTitles(targets).all == targets.map(\.name))
+    }
+
+    @Test func aTitleOfTheLastReleaseStillFindsItsTarget() {
+        var targets: [Target] = [Self.tenant(1), Self.tenant(2)]
+        targets[0].labels = [Target.Label(name: "team", value: "lab")]
+        targets[1].labels = [Target.Label(name: "team", value: "shop")]
+        let former: String = "https://a.example/tenants/xxxxx/health"
+        #expect(TargetTitles(targets).positions(meantBy: former + " (shop, critical)", comparesSecrets: true) == [1])
+        #expect(TargetTitles(targets).positions(meantBy: former, comparesSecrets: true) == [0, 1])
+        #expect(TargetTitles([targets[0]]).positions(meantBy: former, comparesSecrets: true) == [0])
+    }
 }

@@ -31,7 +31,7 @@ extension AdminRoutes {
             let chosen: Maintained = try found.get()
             let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
             let whose: String = code == .noPlanWaiting ? " for \(meant)" : ""
-            throw HTTPError(409, "refused", reason + whose + hint(about: chosen))
+            throw HTTPError(409, "refused", verbatim: reason + whose + hint(about: chosen))
         case .done, .unavailable, .unknown: return try respond(outcome, done: "")
         }
     }

@@ -116,7 +116,7 @@ extension AdminRoutes {
         if meant.count == 1 { return .targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]]) }
         let message =
             titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
-        throw HTTPError(refusal.status, refusal.document.error, message)
+        throw HTTPError(refusal.status, refusal.document.error, verbatim: message)
     }
 
     private func servers(with labels: [(name: String, value: String)]) throws(HTTPError) -> [String] {

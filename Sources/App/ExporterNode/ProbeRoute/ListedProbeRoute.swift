@@ -22,8 +22,9 @@ struct ListedProbeRoute: Sendable {
         let titles: TargetTitles = admin.reader.titles(of: view.targetSet)
         let meant: [Int] = titles.positions(meantBy: name, comparesSecrets: true)
         guard meant.count == 1 else {
-            let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
-            throw HTTPError(404, "not_found", message)
+            let message: String =
+                titles.ambiguity(of: name, meant) ?? "no target is called \"\(Redaction.address(name))\"; \(titles.advice(for: name))"
+            throw HTTPError(404, "not_found", verbatim: message)
         }
         let listed: Target = admin.reader.reading(of: view)[meant[0]].target
         let target: Target = view.targetSet.asProbed(listed)

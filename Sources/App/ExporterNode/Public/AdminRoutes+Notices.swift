@@ -81,7 +81,7 @@ extension AdminRoutes {
         }
         // A name that matches several targets is ambiguous only if their public titles differ.
         if shown.contains(where: { selection.title(at: $0) != title }), let message = titles.ambiguity(of: name, shown) {
-            throw HTTPError(409, "no_such_server", message)
+            throw HTTPError(409, "no_such_server", verbatim: message)
         }
         return title
     }

@@ -146,7 +146,8 @@ function causeText({ reason, cause, detail: whole, address }) {
 
 const stateOf = ({ state, flapping, warnings }) => state !== "up" ? state : flapping ? "flapping" : warnings ? "warning" : state;
 const titleOf = target => target.title ?? target.name;
-const isAddressInTitle = target => titleOf(target) === target.address || titleOf(target).startsWith(`${target.address} (`);
+const isAddressInTitle = target =>
+  titleOf(target).includes("xxxxx") || titleOf(target) === target.address || titleOf(target).startsWith(`${target.address} (`);
 /** Those that start with `quorum_` are settings. */
 const shownLabels = target => Object.entries(target.labels).filter(([name]) => !name.startsWith("quorum_"));
 const phaseText = phases => phases.map(phase => `${phase.name} ${milliseconds(phase.seconds)}`.replaceAll(" ", "\u00a0")).join(" · ");
