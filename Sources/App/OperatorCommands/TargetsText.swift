@@ -83,9 +83,11 @@ struct TargetsText {
         let reason =
             (target.cause ?? target.reason.map(Words.reason)).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
         let title: String = target.title ?? target.name
-        let isAddress: Bool = title.contains(Redaction.mask) || title == target.address || title.hasPrefix(target.address + " (")
-        let address: String? = isAddress ? nil : target.address
-        let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != target.address }
+        // The admin socket sends the real address, but people paste the output of `status` into chats and tickets.
+        let masked: String = Redaction.address(target.address)
+        let isAddress: Bool = title.contains(Redaction.mask) || title == masked || title.hasPrefix(masked + " (")
+        let address: String? = isAddress ? nil : masked
+        let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != masked }
         let place = [address, LabelsDocument(labels.map { ($0.name, $0.value) }).text].compactMap { $0 }.filter { !$0.isEmpty }.joined(
             separator: " ")
         let warnings: String? = target.warnings?.map(WarningDocument.words).joined(separator: ", ")

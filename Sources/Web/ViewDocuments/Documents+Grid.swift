@@ -7,7 +7,7 @@ extension Documents {
         guard view.clusterTime != nil else { return document }
         let reading: ViewReading = reader.reading(of: view)
         let names: [String] = reading.map(\.name)
-        let positions: [Int] = reading.overview.positions(matching: question.filter).sorted { names[$0] < names[$1] }
+        let positions: [Int] = self.positions(selectedBy: question, in: reading).sorted { names[$0] < names[$1] }
         let shown: [TargetStatus] = positions.map { reading[$0] }
         let groups = Dictionary(grouping: shown) { question.group.flatMap($0.published.label) ?? "" }
         document.revision = view.targetSet.revision

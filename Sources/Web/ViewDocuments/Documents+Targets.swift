@@ -53,7 +53,7 @@ extension Documents {
             total: 0, targets: [])
         guard view.clusterTime != nil else { return document }
         let overview: TargetSetOverview = reading.overview
-        var positions = overview.positions(matching: question.filter)
+        var positions: [Int] = self.positions(selectedBy: question, in: reading)
         let dependents: [Int: [Int]] = dependents(in: view)
         if let parent = question.behind {
             positions = positions.filter(Set(dependents.first { reading[$0.key].name == parent }?.value ?? []).contains)
@@ -124,6 +124,7 @@ extension Documents {
                 TransitionCountDocument(to: MemberState.down.label, count: UInt64(status.timesDown)),
             ],
             maintenance: status.maintenance.flatMap { document($0, view) })
+        if revealsSecrets { item.address = target.address }
         item.title = status.distinctTitle
         item.cause = reason.flatMap { status.presentCause(own: explainer?.causes()(status.id))?.text(first: $0) }
         item.page = page(of: status, view, dependents: dependents[status.position]?.count)
@@ -194,6 +195,8 @@ extension Documents {
 /// The parameters of an API request that selects targets.
 package struct TargetsQuestion: Equatable, Sendable {
     package var filter = TargetFilter()
+    /// The words of the search, as the client has written them.
+    var words: [String] = []
     /// The label by whose values the targets are grouped and counted; nil to list single targets.
     var group: String?
     /// Whether targets that went down together are shown as one group.
@@ -216,14 +219,13 @@ package struct TargetsQuestion: Equatable, Sendable {
     package init(_ query: [(name: String, value: String)]) throws(RequestError) {
         var states: [TargetState] = []
         var labels: [Target.Label] = []
-        var text: String = ""
         var takesWarnings: Bool = false
         for (name, value) in query {
             switch name {
             case "state":
                 states += try TargetsQuestion.states(value)
                 takesWarnings = takesWarnings || value.split(separator: ",").contains("warning")
-            case "search": text += " " + value
+            case "search": words += value.split(separator: " ").map { String($0) }
             case "label":
                 guard let mark = value.firstIndex(of: ":"), mark != value.startIndex else {
                     throw RequestError(text: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
@@ -241,7 +243,7 @@ package struct TargetsQuestion: Equatable, Sendable {
             default: break
             }
         }
-        filter = TargetFilter(states: states, text: text, labels: labels)
+        filter = TargetFilter(states: states, labels: labels)
         filter.takesWarnings = takesWarnings
     }
 

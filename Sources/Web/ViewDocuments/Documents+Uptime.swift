@@ -11,7 +11,7 @@ extension Documents {
         guard let history = view.uptime, view.clusterTime != nil, let wall = view.wallTime else { return nil }
         let reading: ViewReading = reader.reading(of: view)
         let ages: Range<Int64> = period.ages(at: wall)
-        let positions = reading.overview.positions(matching: question.filter)
+        let positions: [Int] = self.positions(selectedBy: question, in: reading)
         let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
         var all = UptimeTotals()
         var covered: Int64 = 0

@@ -3,7 +3,7 @@
 # What is masked in each place, with an example:
 # - any URL: user and password, and parameters such as `token`, `password`, `api_key` and `authKey`; `?token=xxxxx`
 # - a target's address: also the parameters `key` and `auth`, and each part of the path or fragment and each value that has a secret's
-#   shape; `https://rpc.example/v3/xxxxx`
+#   shape; `https://rpc.example/v3/xxxxx`; `watch list` and `watch show` on the admin socket show the whole address
 # - a label: also a parameter such as `key` or `code`, if its value has a secret's shape; the path stays; `?key=OPS` stays
 # - a label that repeats the target's address, and `quorum_depends_on`: the same as in an address; `instance`
 # - the URL of a Prometheus or an Alertmanager: the same as in an address; `https://am.example/xxxxx#3f2a`

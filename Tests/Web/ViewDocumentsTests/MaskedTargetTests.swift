@@ -1,4 +1,6 @@
 import ClusterHealth
+import RaftCore
+import StatusDocuments
 import Testing
 
 @testable import ViewDocuments
@@ -23,6 +25,44 @@ import Testing
             if let first = numbers.updateValue(number, forKey: name(url(number))) { pair = (first: first, second: number) }
         }
         return try #require(pair)
+    }
+
+    /// The addresses that a search finds among two tenants. The second one has the label `member`.
+    private func search(_ text: String, revealsSecrets: Bool) throws -> [String] {
+        let start = ClusterTime(milliseconds: 0)
+        let rows: [TargetRow] = [1, 2].map { (id: UInt32) -> TargetRow in
+            TargetRow(
+                id: TargetID(id), isUp: true, problem: nil, since: start, sinceWall: WallTime(milliseconds: 1), timesUp: 0, timesDown: 0,
+                changeWeight: 0, changedAt: start)
+        }
+        let stored: TargetSet? = TargetSet(
+            rows: rows, targets: [Self.tenant(7_001), Self.tenant(7_002, member: "shop")], lastID: TargetID(2), list: nil, files: NodeMap(),
+            maintained: [], isBlind: false, events: [], revision: 0, chain: 0)
+        let targetSet: TargetSet = try #require(stored)
+        let view = ClusterHealthView(
+            membership: nil, rows: NodeMap(), clusterTime: start, wallTime: WallTime(milliseconds: 1), transitions: [],
+            targetSet: targetSet)
+        var documents = Documents(
+            own: testedNode, clusterName: "test", version: testedVersion,
+            freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
+        documents.revealsSecrets = revealsSecrets
+        let question: TargetsQuestion = try TargetsQuestion([("search", text)])
+        return documents.targets(view, question, age: nil).targets.map(\.address)
+    }
+
+    @Test func theAdminSocketShowsAndSearchesTheRealAddress() throws {
+        #expect(try search("550E8400", revealsSecrets: true) == [Self.url(7_001), Self.url(7_002)])
+        #expect(try search(Self.url(7_002), revealsSecrets: true) == [Self.url(7_002)])
+        #expect(try search(Self.url(7_003), revealsSecrets: true) == [])
+    }
+
+    @Test func theWebPortSearchesOnlyWhatItShows() throws {
+        let masked: String = "https://a.example/tenants/xxxxx/health"
+        #expect(try search("550e8400", revealsSecrets: false) == [])
+        #expect(try search("xxxxx7001", revealsSecrets: false) == [masked])
+        #expect(try search("7002", revealsSecrets: false) == [], "the title shop has no end of a key")
+        #expect(try search(Self.url(7_001), revealsSecrets: false) == [masked, masked])
+        #expect(try search(Self.url(7_003), revealsSecrets: false) == [masked, masked])
     }
 
     @Test(arguments: [true, false]) func anUnlistedURLIsNotTakenForAListedOne(comparesSecrets: Bool) {

@@ -90,7 +90,7 @@ import Testing
 
     @Test(arguments: [
         ("state=down", 10), ("state=down,maintenance", 11), ("state=up", 29), ("search=t3", 11), ("search=R3", 10), ("label=rack:r3", 10),
-        ("label=rack:r3&state=down", 0), ("", 40),
+        ("label=rack:r3&state=down", 0), ("", 40), ("search=  t3  r0 ", 1), ("search=t12:80", 1), ("search=rack", 0),
     ])
     func aQuestionFilters(text: String, total: Int) throws { #expect(try answer(text).total == total) }
 
@@ -104,8 +104,9 @@ import Testing
         var expected = TargetsQuestion()
         #expect(try question("other=x&fold=false") == expected && expected.limit == 100)
         expected.filter = TargetFilter(
-            states: [.up, .flapping, .down, .unknown, .maintenance, .flapping], text: "db r1",
+            states: [.up, .flapping, .down, .unknown, .maintenance, .flapping],
             labels: [.init(name: "rack", value: "r1"), .init(name: "job", value: "db")])
+        expected.words = ["db", "r1"]
         (expected.group, expected.isFolded, expected.limit) = ("rack", true, TargetList.maximumTargets)
         let text = "state=up,down,unknown&state=maintenance,flapping&search=db&search=r1&label=rack:r1&label=job:db&group=rack&fold=true"
         #expect(try question(text + "&limit=20000") == expected)
