@@ -5,6 +5,10 @@
 /// - a run of 20 with both cases and a digit, which may include `-` and `_`, unless it joins words, numbers and dates, or reads
 ///   like a title. So `AAH-dqTcvCH1_vGWJxfSeofS` is a secret, and `Release-Notes-2024-Q3` and `Getting-Started-With-OAuth2` are none;
 /// - a parameter's whole value in standard base64.
+///
+/// **This rule is a stored format, so tune no threshold.** Its results reach the names of targets, their parents, their labels and stored
+/// hashes. If it judged one address differently, an upgrade would rename that target, and nodes of two versions would disagree about it.
+/// `SecretShapeTests` pins the results for 10,000 addresses. To show more or less of a key, change the title in `Target+KeyEnds.swift`.
 enum SecretShape {
     static let minimumLength: Int = 20
     private static let uuidLengths: [Int] = [8, 4, 4, 4, 12]

@@ -95,6 +95,53 @@ import Testing
             let all: [String] = [uuid, uuid.uppercased(), "a1" + text(hex, length + 1), "k7Q" + text("abcXYZ019-_", length)]
             return pick(all)
         }
+
+        /// A text near the rule's thresholds: random characters, a UUID that may be damaged, or words mixed with random pieces.
+        mutating func nearSecret() -> String {
+            let hex: String = "0123456789abcdef"
+            let letters: String = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+            let mixed: String = letters + "0123456789"
+            let words: [String] = ["Release", "notes", "OAuth2", "v2", "Q3", "2024", "15T10", "getUser", "K8s", "HTML", "Sync", "by"]
+            let kind: Int = pick([0, 0, 1, 2, 2, 2])
+            if kind == 0 {
+                let alphabet: String = pick([hex, letters, mixed, mixed + "-_", mixed + "+/", mixed + "++//%"])
+                let length: Int = pick(Array(16...44))
+                let padding: String = pick(["", "", "=", "%3D"])
+                return text(alphabet, length) + padding
+            }
+            if kind == 1 {
+                let lengths: [Int] = pick([[8, 4, 4, 4, 12], [11, 4, 4, 4, 12], [7, 4, 4, 4, 12], [8, 4, 4, 4, 11], [8, 4, 4, 12]])
+                let alphabet: String = pick([hex, hex.uppercased(), hex + "g"])
+                return lengths.map { text(alphabet, $0) }.joined(separator: "-")
+            }
+            let count: Int = pick(Array(3...8))
+            var pieces: [String] = []
+            for _ in 0..<count {
+                let length: Int = pick([0, 0, 0, 3, 6])
+                pieces.append(length == 0 ? pick(words) : text(mixed, length))
+            }
+            return pieces.joined(separator: pick(["-", "-", "_", "", "+", "%20"]))
+        }
+    }
+
+    /// The masks are a stored format. If this test fails, undo the change of the rule, and leave the digest as it is.
+    @Test func tenThousandAddressesKeepTheirMasks() {
+        let pinnedDigest: UInt64 = 0xe047_e079_1dbb_248f
+        var dice = Dice(seed: 4)
+        var digest: UInt64 = 0xcbf2_9ce4_8422_2325
+        var maskedCount: Int = 0
+        let places: [String] = ["/", "/v3/", "/?q=", "/?code=", "/?", "/#", "/#/docs/", "/#icmp#"]
+        for _ in 0..<10_000 {
+            let place: String = dice.pick(places)
+            let address: String = "https://a.example" + place + dice.nearSecret()
+            let masked: String = Redaction.address(address)
+            if masked != address { maskedCount += 1 }
+            let results: String = [masked, Redaction.label(address), Redaction.check(address), ""].joined(separator: "\n")
+            // FNV-1a, because `Hasher` differs between processes.
+            for byte in results.utf8 { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01b3 }
+        }
+        #expect((2_000...8_000).contains(maskedCount), "the addresses are on both sides of the rule")
+        #expect(digest == pinnedDigest, "the digest is 0x\(String(digest, radix: 16))")
     }
 
     @Test func aRandomSecretIsMaskedAndNothingElse() {
