@@ -35,7 +35,21 @@ extension TargetChangesDocument {
     /// What a dry run prints.
     var lines: [String] {
         guard let names else { return [words] }
-        let lists: [(verb: String, names: [String])] = [("add   ", names.added), ("remove", names.removed), ("change", names.changed)]
-        return [words] + lists.flatMap { list in list.names.map { "  \(list.verb)  \($0.printable)" } }
+        let pairs: [Rename] = renames ?? []
+        let lists: [(verb: String, names: [String])] = [
+            ("add   ", Set(names.added).subtracting(pairs.map(\.to)).sorted()),
+            ("remove", Set(names.removed).subtracting(pairs.map(\.from)).sorted()), ("change", names.changed),
+            ("rename", pairs.map { "\($0.from) to \($0.to)" }),
+        ]
+        let lost: [String] = (losses ?? []).map { "the history of \($0.name.printable) ends, because no target continues it" }
+        return [words] + lists.flatMap { list in list.names.map { "  \(list.verb)  \($0.printable)" } } + lost
+    }
+
+    /// The `warnings`, and one for each plan that loses its target.
+    var allWarnings: [String] {
+        let stranded: [String] = (losses ?? []).flatMap { loss in
+            loss.plans.map { "the plan \"\($0.printable)\" is left without its target \(loss.name.printable)" }
+        }
+        return (warnings ?? []) + stranded
     }
 }

@@ -82,7 +82,7 @@ extension WatchCommand {
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")
         var files: [String]
-        @Flag(name: "dry-run", help: "Only names the targets that would be added, removed and changed.") var isDryRun = false
+        @Flag(name: "dry-run", help: "Only says what would be added, removed, changed and lost.") var isDryRun = false
         @Flag(name: "empty", help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
         @Option(help: ArgumentHelp("How long to wait for the outcome.", valueName: "seconds")) var timeout: Double = 150
@@ -110,13 +110,13 @@ extension WatchCommand {
                 let request: HTTPRequest = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
                 let outcome: HTTPOutcome = response(to: request, while: "the node compares the lists")
                 let changes: TargetChangesDocument = try Administration.document(TargetChangesDocument.self, outcome, of: node)
-                for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
+                for warning in changes.allWarnings { WatchCommand.warn(warning) }
                 return try output.write(ApplyResult(predicted: changes), or: changes.lines)
             }
             let applied = response(to: node.request("/api/v1/targets", method: "POST", body: body), while: "the cluster stores the list")
             let line: String = try Administration.line(applied, of: node)
             let done: OutcomeDocument = try Administration.document(OutcomeDocument.self, applied, of: node)
-            for warning in done.changes?.warnings ?? [] { WatchCommand.warn(warning) }
+            for warning in done.changes?.allWarnings ?? [] { WatchCommand.warn(warning) }
             let summary: [String] = done.changes.flatMap { $0.isEmpty ? nil : [$0.words] } ?? []
             let isUnchanged: Bool = done.index == nil && summary.isEmpty
             try output.write(ApplyResult(done), or: isUnchanged ? [done.changes?.words ?? line] : summary + [line])

@@ -35,10 +35,9 @@ enum TargetSetDraft: Equatable, Sendable {
         if case .end(let subject, let onlyPlans) = request.command {
             ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: targetSet, members: members, at: time)
         }
-        guard var change = try targetSet.change(for: request.command, members: members, at: time, wallTime: request.wall) else {
+        guard let change = try request.view.change(for: request.command, members: members, at: time, wallTime: request.wall) else {
             return .unchanged(ending)
         }
-        request.view.handOnMaintenance(in: &change, at: time)
         let part: TargetSetRound = targetSet.round(with: change, level: request.command.requiredLevel)
         do {
             return .change(part, try HealthRoundCoding.EncodedTargetSet(part), ending)

@@ -10,6 +10,7 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     wire.restsOnProbes = round.restsOnProbes
     wire.appliesOwnHolds = round.appliesOwnHolds
     wire.masksPages = round.masksPages
+    wire.keepsMembers = round.keepsMembers
     wire.answered = round.responded.map(\.rawValue)
     wire.independent = round.independent.map(\.rawValue)
     wire.notes = round.notes.map { note in
@@ -41,6 +42,7 @@ func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormat
     round.restsOnProbes = wire.restsOnProbes
     round.appliesOwnHolds = wire.appliesOwnHolds
     round.masksPages = wire.masksPages
+    round.keepsMembers = wire.keepsMembers
     round.responded = wire.answered.map { TargetID($0) }
     round.independent = wire.independent.map { TargetID($0) }
     return round

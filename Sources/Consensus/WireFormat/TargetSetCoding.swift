@@ -81,6 +81,7 @@ private func wireTargetSetChange(_ change: TargetSetChange, level: UInt32) -> Wi
     if let notices = change.notices { wire.notices = wireNotices(notices) }
     wire.heirs = change.heirs.map { UInt32(clamping: $0.index) }
     wire.predecessors = change.heirs.map(\.predecessor.rawValue)
+    wire.paired = change.isPaired
     return wire
 }
 
@@ -91,6 +92,7 @@ private func readTargetSetChange(_ wire: WireRosterChange, _ field: String) thro
     try checkTargets(wire.heirs, field + ".heirs", pairedWith: [wire.predecessors.count])
     var change = TargetSetChange()
     change.heirs = zip(wire.heirs, wire.predecessors).map { TargetSetChange.Heir(index: Int($0), predecessor: TargetID($1)) }
+    change.isPaired = wire.paired
     change.removed = wire.removed.map(TargetID.init)
     for item in wire.relabelled {
         let labels = try readLabels(item.labels, field + ".relabelled.labels")
@@ -199,7 +201,24 @@ func wireTargetSet(_ targetSet: TargetSet) -> WireRoster {
     if targetSet.warnings != ClusterWarnings() { wire.warnings = wireWarnings(targetSet.warnings) }
     if targetSet.schedule != MaintenanceSchedule() { wire.schedule = wireSchedule(targetSet.schedule) }
     if targetSet.notices != Notices() { wire.notices = wireNotices(targetSet.notices) }
+    wire.descents = targetSet.rows.filter { $0.descent != Descent() }.map(wireDescent)
     return wire
+}
+
+private func wireDescent(of row: TargetRow) -> WireRoster.Descent {
+    var wire = WireRoster.Descent()
+    wire.target = row.id.rawValue
+    wire.origin = row.descent.origin
+    wire.predecessor = row.descent.predecessor?.rawValue ?? 0
+    wire.twin = row.descent.twin?.rawValue ?? 0
+    return wire
+}
+
+private func readDescent(of id: UInt32, in all: [WireRoster.Descent]) -> Descent {
+    guard let wire = all.position(of: id, by: \.target).map({ all[$0] }) else { return Descent() }
+    return Descent(
+        origin: wire.origin, predecessor: wire.predecessor == 0 ? nil : TargetID(wire.predecessor),
+        twin: wire.twin == 0 ? nil : TargetID(wire.twin))
 }
 
 func readTargetSet(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> TargetSet {
@@ -208,6 +227,7 @@ func readTargetSet(_ wire: WireRoster, _ field: String) throws(WireFormatError) 
     guard wire.revision > 0 else { throw .missing(field: field + ".revision") }
     let offsets = wire.incidentOffsetsMilliseconds.isEmpty ? wire.ids.map { _ in 0 } : wire.incidentOffsetsMilliseconds
     try checkTargets(wire.withoutData, field + ".without_data", pairedWith: [])
+    try checkTargets(wire.descents.map(\.target), field + ".descents", pairedWith: [])
     let withoutData = wire.withoutData.map(TargetID.init)
     let targets = try readTargets(wire.targets, or: wire.table, field + ".targets")
     let listings = try readListings(wire.listings, field + ".listings")
@@ -235,7 +255,8 @@ func readTargetSet(_ wire: WireRoster, _ field: String) throws(WireFormatError) 
                 changedAt: try checkedTime(wire.changedMilliseconds[position], field + ".changed_milliseconds"),
                 incident: WallTime(milliseconds: wire.sinceWallMilliseconds[position] &- offsets[position]),
                 hasNoData: withoutData.position(of: TargetID(wire.ids[position])) != nil,
-                listing: listings.position(of: TargetID(wire.ids[position]), by: \.target).map { listings[$0].listing } ?? TargetListing()))
+                listing: listings.position(of: TargetID(wire.ids[position]), by: \.target).map { listings[$0].listing } ?? TargetListing(),
+                descent: readDescent(of: wire.ids[position], in: wire.descents)))
     }
     var files = try AscendingMembers<ListDigest>(field + ".files", count: wire.files.count)
     for file in wire.files { try files.append(NodeID(file.node), try readFile(file, field + ".files").digest) }

@@ -6,13 +6,15 @@ extension AlertAnnotator {
     /// The position of an alert's target in the active list. For a `QuorumServerDown`, this also finds a target that has been renamed since
     /// the alert was made.
     func position(of alert: Alert) -> Int? {
-        let closed: ClosedPage? = alert.name == .serverDown ? closedPage(of: alert) : nil
-        return closed.flatMap { reading.status(of: TargetID(UInt32(truncatingIfNeeded: $0.owner)))?.position } ?? firingPosition(of: alert)
+        guard alert.name == .serverDown, let closed = closedPage(of: alert) else { return firingPosition(of: alert) }
+        if let owner = reading.status(of: TargetID(UInt32(truncatingIfNeeded: closed.owner))) { return owner.position }
+        // The target was removed. Another one may have its name now, which counts only if it has taken up the page again.
+        return firingPosition(of: alert).flatMap { outages.details(at: $0)?.page?.subject.name == alert.subject.member ? $0 : nil }
     }
 
     /// The position of the target of an alert that is still firing.
     func firingPosition(of alert: Alert) -> Int? {
-        position(named: alert.subject.member) ?? (alert.name == .serverDown ? renamedPosition(of: alert.subject.member) : nil)
+        (alert.name == .serverDown ? renamedPosition(of: alert.subject.member) : nil) ?? position(named: alert.subject.member)
     }
 
     func position(named name: String) -> Int? { byName.position(of: name) { reading[$0].name }.map { byName[$0] } }

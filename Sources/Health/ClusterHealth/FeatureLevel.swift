@@ -29,8 +29,11 @@ public enum FeatureLevel {
     /// The level of version 2.1.0. Nodes below it are refused.
     public static let oldestPeer: UInt32 = 13
 
+    /// From this level on, replicas read `TargetSetChange.isPaired` and `OutageRound.keepsMembers`. No log entry requires this level.
+    public static let lineage: UInt32 = 14
+
     /// The level of this program.
-    public static let own: UInt32 = 13
+    public static let own: UInt32 = 14
 }
 
 extension TargetSetCommand {

@@ -101,8 +101,8 @@ struct ViewChanges {
     private mutating func compareLists() {
         let before: [Target] = oldReading.map(\.target)
         let after: [Target] = newReading.map(\.target)
-        var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
-        let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
+        var left: Set<Int> = Set(before.indices)
+        let predecessors: [Int: Int] = Dictionary(new.predecessors(since: old).map { ($0.new, $0.old) }) { first, _ in first }
         var changes: [String: [String]] = [:]
         var heirs: [(new: Int, old: Int)] = []
         var edits: [String: [TargetEdit]] = [:]
@@ -111,16 +111,19 @@ struct ViewChanges {
             "\(verb) by \(target.source.isEmpty ? author ?? "a list" : "Prometheus")"
         }
         for (position, target) in after.enumerated() {
-            let namesake: Int? = left.removeValue(forKey: target.name)
-            if let former = namesake ?? twins[position], wasDown(oldReading[former]) { movedWhileDown.insert(newReading[position].id) }
-            if namesake == nil, let twin = twins[position] {
-                heirs.append((position, twin))
-            } else if let namesake {
-                guard before[namesake] != target else { continue }
-                edits[summary("changed", target), default: []].append(TargetEdit(from: before[namesake], to: target))
-            } else {
+            let id: TargetID = newReading[position].id
+            guard let former = oldReading.status(of: id)?.position ?? predecessors[position] else {
                 changes[summary("added", target), default: []].append(target.name)
+                continue
             }
+            if wasDown(oldReading[former]) { movedWhileDown.insert(id) }
+            guard before[former].name == target.name else {
+                heirs.append((position, former))
+                continue
+            }
+            left.remove(former)
+            guard before[former] != target else { continue }
+            edits[summary("changed", target), default: []].append(TargetEdit(from: before[former], to: target))
         }
         for (summary, group) in edits {
             for (change, names) in TargetEdit.namesByChange(group) { changes["\(summary): \(change)"] = names }
@@ -128,7 +131,7 @@ struct ViewChanges {
         for heir in heirs {
             let target: Target = after[heir.new]
             let former: String = before[heir.old].name
-            let isRenamed: Bool = left.removeValue(forKey: former) != nil
+            let isRenamed: Bool = left.remove(heir.old) != nil
             // The timeline masks the former name too, so both names would read alike.
             let isOnlyMasked: Bool = isRenamed && MaskedName.isForm(target.name, of: former)
             if isRenamed, !isOnlyMasked {
@@ -139,7 +142,7 @@ struct ViewChanges {
             events.append(RecordedEvent(.list, of: [target.name], summary(verb, target), detail: detail, at: time))
             events[events.count - 1].formerName = RecordedEvent.key(former)
         }
-        for position in left.values.sorted() { changes[summary("removed", before[position]), default: []].append(before[position].name) }
+        for position in left.sorted() { changes[summary("removed", before[position]), default: []].append(before[position].name) }
         for (summary, names) in changes.sorted(by: { $0.key < $1.key }) { add(.list, names, summary) }
     }
 

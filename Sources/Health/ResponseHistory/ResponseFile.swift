@@ -27,9 +27,7 @@ public struct ResponseFile: Sendable {
     private var isWriteOwed: Bool = false
 
     private struct List {
-        let targets: [Target]
-        let ids: [TargetID]
-        let lastID: TargetID
+        let targetSet: TargetSet
         let isCurrent: Bool
     }
 
@@ -61,12 +59,10 @@ public struct ResponseFile: Sendable {
 
     /// Takes the node's list of targets.
     ///
-    /// - Parameters:
-    ///   - ids: ascending.
-    ///   - lastID: the greatest ID that any target has had.
-    ///   - isCurrent: false while the node replays its log after a start. The list may then be older than the one that the file knows.
-    public mutating func follow(_ targets: [Target], ids: [TargetID], lastID: TargetID, isCurrent: Bool) {
-        waitingList = List(targets: targets, ids: ids, lastID: lastID, isCurrent: isCurrent)
+    /// - Parameter isCurrent: false while the node replays its log after a start. The list may then be older than the one that the file
+    ///   knows.
+    public mutating func follow(_ targetSet: TargetSet, isCurrent: Bool) {
+        waitingList = List(targetSet: targetSet, isCurrent: isCurrent)
         load()
     }
 
@@ -149,13 +145,13 @@ public struct ResponseFile: Sendable {
             }
         }
         guard let former = index, let list = waitingList.take() else { return }
-        let mayBeOlder: Bool = !list.isCurrent && list.lastID <= former.lastID && former.ids.isEmpty
+        let mayBeOlder: Bool = !list.isCurrent && list.targetSet.lastID <= former.lastID && former.ids.isEmpty
         guard !mayBeOlder else {
-            index?.recognise(list.targets, ids: list.ids)
+            index?.recognise(list.targetSet)
             return
         }
         if !former.ids.isEmpty, tally.hasClosedHour { writeEndedHours() }
-        index?.follow(list.targets, ids: list.ids, lastID: list.lastID)
+        index?.follow(list.targetSet)
         // The counts of a removed target, and those that a new twin shares, stay in the former slot.
         let moved: [TargetID] = zip(former.ids, former.listed).compactMap { index?.series(of: $0)?.slot != $1.slot ? $0 : nil }
         setAside([tally.take(moved)], by: former)

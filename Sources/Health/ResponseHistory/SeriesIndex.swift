@@ -1,22 +1,15 @@
 import ClusterHealth
 
-/// Decides whose history each target continues, so that response times follow a rename as the uptime does.
+/// Finds each target's series, so that response times follow the `Lineage` as the uptime does.
 ///
-/// The uptime history decides that from each log entry (`Succession`). A node that was away may get a snapshot instead of those entries, so
-/// this index compares the list with the last one that the node has seen. A target continues, in this order:
-///
-/// 1. the target with its name;
-/// 2. its twin, which is probed in the same way, or a target with its name that was removed in the last 30 days, whichever has the longer
-///    history;
-/// 3. a removed target that differs only in its secrets, or only in its name and checks, if exactly one such target goes and one comes.
-///
-/// If the twin stays on the list, both get a new slot and share the old one.
+/// A node that was away may get a snapshot instead of the log entries, so this index goes by the rows' `Descent.origin`. A target that
+/// continues no listed series gets that of its name, if one was removed in the last 30 days. Twins have one origin. When the second one is
+/// added, both get a new slot and share the old one.
 struct SeriesIndex: Sendable {
     /// The series of the last list.
     private(set) var listed: [Series] = []
-    /// The IDs and the targets of `listed`. Both are empty until this process has seen a current list.
+    /// The IDs of `listed`. Empty until this process has seen a current list.
     private(set) var ids: [TargetID] = []
-    private var targets: [Target] = []
     /// Until then, the position in `listed` of each target whose name it has.
     private var recognised: [TargetID: Int] = [:]
     /// The series of removed targets, each with the `runningHours` of its removal.
@@ -30,6 +23,8 @@ struct SeriesIndex: Sendable {
     /// The slots that were opened for twins in this hour. A further twin does not share them, so a target gains at most one slot an hour.
     private var freshSlots: Set<Slot> = []
 
+    private typealias Keys = (name: UInt64, origin: UInt64)
+
     private static let departedHours: Int64 = UptimeWindow.month.days * 24
     private static let maximumDeparted: Int = 20_000
 
@@ -37,20 +32,20 @@ struct SeriesIndex: Sendable {
 
     /// An index for targets of which only the names are known. Each has its position as its slot.
     init(names: [String]) {
-        listed = names.enumerated().map { Series(keys: Series.Keys(name: $1), slot: Slot($0)) }
+        listed = names.enumerated().map { Series(name: NameKey.of($1), origin: nil, slot: Slot($0)) }
         nextSlot = Slot(names.count)
     }
 
     func series(of id: TargetID) -> Series? { (ids.position(of: id) ?? recognised[id]).map { listed[$0] } }
 
     /// Takes a list that may be outdated. Its targets get the series with their names, and no history changes hands.
-    mutating func recognise(_ targets: [Target], ids: [TargetID]) {
+    mutating func recognise(_ targetSet: TargetSet) {
         let byName: [UInt64: Int] = positionsByName
         recognised = [:]
-        for (id, target) in zip(ids, targets) { recognised[id] = byName[NameKey.of(target.name)] }
+        for (row, target) in zip(targetSet.rows, targetSet.targets) { recognised[row.id] = byName[NameKey.of(target.name)] }
     }
 
-    private var positionsByName: [UInt64: Int] { Dictionary(listed.indices.map { (listed[$0].keys.name, $0) }) { first, _ in first } }
+    private var positionsByName: [UInt64: Int] { Dictionary(listed.indices.map { (listed[$0].name, $0) }) { first, _ in first } }
 
     mutating func begin(hour: Int64) {
         guard exchange(&lastHour, with: hour) != hour else { return }
@@ -65,74 +60,68 @@ struct SeriesIndex: Sendable {
 
     /// Takes a new list.
     ///
-    /// - Parameter newIDs: ascending.
     /// - Complexity: O(n log n)
-    mutating func follow(_ newTargets: [Target], ids newIDs: [TargetID], lastID newLastID: TargetID) {
-        let keys: [Series.Keys] = zip(newIDs, newTargets).map { id, target in
-            ids.position(of: id).flatMap { targets[$0] == target ? listed[$0].keys : nil } ?? Series.Keys(target)
-        }
+    mutating func follow(_ targetSet: TargetSet) {
+        let keys: [Keys] = targetSet.targets.indices.map { (NameKey.of(targetSet.targets[$0].name), targetSet.origin(at: $0)) }
         let byName: [UInt64: Int] = positionsByName
         // For each target, the position of the series that it continues, among `listed` and then `departed`.
-        var sources: [Int?] = keys.map { byName[$0.name] }
-        let staying: Set<Int> = Set(sources.compactMap(\.self))
-        if sources.contains(nil) {
-            findTwins(of: keys, &sources, staying: staying)
-            pair(keys, &sources, by: \.outline)
-            pair(keys, &sources, by: \.unchecked)
+        var sources: [Int?] = zip(targetSet.rows, keys).map { row, keys in
+            guard let namesake = byName[keys.name] else { return nil }
+            let isSameRow: Bool = ids.indices.contains(namesake) && ids[namesake] == row.id
+            return isSameRow || listed[namesake].origin ?? keys.origin == keys.origin ? namesake : nil
         }
+        let staying: Set<Int> = Set(sources.compactMap(\.self))
+        if sources.contains(nil) { findOthers(of: keys, &sources, byName: byName) }
         let former: [Series] = listed + departed.map(\.series)
         var heirs: [Int] = [Int](repeating: 0, count: former.count)
         for case let source? in sources { heirs[source] += 1 }
-        depart(listed.indices.filter { heirs[$0] == 0 }.map { listed[$0] }, arriving: keys)
+        let count: Int = listed.count
+        departed = departed.indices.filter { heirs[count + $0] == 0 }.map { departed[$0] }
+        depart(listed.indices.filter { heirs[$0] == 0 }.map { listed[$0] })
         let continued: [Series] = zip(keys, sources).map { keys, source in
-            guard let source else { return Series(keys: keys, slot: takeSlot()) }
+            guard let source else { return Series(name: keys.name, origin: keys.origin, slot: takeSlot()) }
             var series: Series = former[source]
             let keepsSlot: Bool = staying.contains(source) && freshSlots.contains(series.slot)
-            if heirs[source] > 1, !keepsSlot || series.keys.name != keys.name {
+            if heirs[source] > 1, !keepsSlot || series.name != keys.name {
                 if !keepsSlot { series.closed.append(Series.ClosedSlot(slot: series.slot, at: runningHours)) }
                 series.slot = takeSlot()
                 freshSlots.insert(series.slot)
             }
-            series.keys = keys
+            series.name = keys.name
+            series.origin = keys.origin
             return series
         }
         listed = continued
-        ids = newIDs
-        lastID = newLastID
+        ids = targetSet.rows.map(\.id)
+        lastID = targetSet.lastID
         recognised = [:]
-        targets = newTargets
     }
 
-    /// Of several twins, this takes the newest that is being removed, and otherwise the oldest.
-    private func findTwins(of keys: [Series.Keys], _ sources: inout [Int?], staying: Set<Int>) {
-        let twins: [UInt64: Int] = Dictionary(listed.indices.lazy.map { (listed[$0].keys.probe, $0) }) { staying.contains($1) ? $0 : $1 }
-        let namesakes: [UInt64: Int] = Dictionary(departed.indices.lazy.map { (departed[$0].series.keys.name, $0) }) { $1 }
+    /// Gives the targets without a source a series of their origin, or else one of their name.
+    private func findOthers(of keys: [Keys], _ sources: inout [Int?], byName: [UInt64: Int]) {
+        var taken: Set<Int> = Set(sources.compactMap(\.self))
+        let byOrigin: [UInt64: [Int]] = Dictionary(grouping: listed.indices) { listed[$0].origin ?? listed[$0].name }
+        let namesakes: [UInt64: Int] = Dictionary(departed.indices.lazy.map { (departed[$0].series.name, $0) }) { $1 }
+        var newcomers: [Int] = []
         for position in keys.indices where sources[position] == nil {
-            let twin: Int? = twins[keys[position].probe]
-            sources[position] = twin
+            sources[position] = byOrigin[keys[position].origin]?.first { !taken.contains($0) }
+            if let source = sources[position] { taken.insert(source) } else { newcomers.append(position) }
+        }
+        for position in newcomers {
+            let twin: Int? = byOrigin[keys[position].origin]?.first
+            sources[position] = byName[keys[position].name].flatMap { taken.contains($0) ? nil : $0 } ?? twin
             guard let namesake = namesakes[keys[position].name] else { continue }
-            if departed[namesake].series.firstSlot < twin.map({ listed[$0].firstSlot }) ?? .max {
+            // As for the uptime, the longer history wins.
+            if departed[namesake].series.firstSlot < sources[position].map({ listed[$0].firstSlot }) ?? .max {
                 sources[position] = listed.count + namesake
             }
         }
     }
 
-    /// Pairs a new target with a removed one if no other new or removed target has their key.
-    private func pair(_ keys: [Series.Keys], _ sources: inout [Int?], by key: (Series.Keys) -> UInt64) {
-        let taken: Set<Int> = Set(sources.compactMap(\.self))
-        let going: [UInt64: [Int]] = Dictionary(grouping: listed.indices.filter { !taken.contains($0) }) { key(listed[$0].keys) }
-        guard !going.isEmpty else { return }
-        for (shared, coming) in Dictionary(grouping: keys.indices.filter { sources[$0] == nil }, by: { key(keys[$0]) }) where shared != 0 {
-            if coming.count == 1, let gone = going[shared], gone.count == 1 { sources[coming[0]] = gone[0] }
-        }
-    }
-
     /// Beyond the limit, this drops the series with the shortest histories, so that short-lived targets push out no long-lived one.
-    private mutating func depart(_ leaving: [Series], arriving: [Series.Keys]) {
-        if !departed.isEmpty {
-            let names: Set<UInt64> = Set(arriving.lazy.map(\.name))
-            departed.removeAll { names.contains($0.series.keys.name) }
-        }
+    private mutating func depart(_ leaving: [Series]) {
+        let names: Set<UInt64> = Set(leaving.lazy.map(\.name))
+        departed.removeAll { names.contains($0.series.name) }
         departed += leaving.map { ($0, runningHours) }
         guard departed.count > Self.maximumDeparted else { return }
         departed = Array(departed.sorted { $0.series.firstSlot < $1.series.firstSlot }.prefix(Self.maximumDeparted))
@@ -153,6 +142,9 @@ struct SeriesIndex: Sendable {
         lastHour = reader.number()
         listed = (0..<reader.count()).map { _ in Series(from: &reader) }
         departed = (0..<reader.count()).map { _ in (Series(from: &reader), reader.number()) }
+        if !reader.isAtEnd {
+            for index in listed.indices { listed[index].origin = reader.number(atMost: 1) == 1 ? reader.word() : nil }
+        }
         guard !reader.isDamaged else { return nil }
     }
 
@@ -164,6 +156,10 @@ struct SeriesIndex: Sendable {
         for (series, at) in departed {
             series.pack(into: &bytes)
             bytes.pack(at)
+        }
+        for series in listed {
+            bytes.pack(series.origin == nil ? 0 : 1)
+            if let origin = series.origin { bytes.pack(word: origin) }
         }
         return bytes
     }

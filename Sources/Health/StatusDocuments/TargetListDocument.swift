@@ -62,12 +62,44 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var removed: Int
     /// How many targets keep their name, but get another address, probe or label.
     public var changed: Int
-    /// How many targets get a new name but are probed as before. They keep their history and maintenance. Absent if there are none.
+    /// How many targets get a new name. They keep their history and maintenance. Absent if there are none.
     public var renamed: Int?
     /// Warnings about targets that the node would be unable to probe. Absent if there are none.
     public var warnings: [String]?
     /// The names of the affected targets.
     public var names: Names?
+    /// The removed targets that no other target continues, sorted by name. Absent if there are none.
+    public var losses: [Loss]?
+
+    /// The renamed targets, sorted by their former names. Absent if there are none.
+    public var renames: [Rename]?
+
+    /// A target that keeps its history under another name.
+    public struct Rename: Codable, Equatable, Sendable {
+        public var from: String
+        public var to: String
+
+        enum CodingKeys: String, CodingKey { case from, to }
+
+        public init(from: String, to: String) {
+            self.from = from
+            self.to = to
+        }
+    }
+
+    /// A target that leaves with its history.
+    public struct Loss: Codable, Equatable, Sendable {
+        public var name: String
+        /// The reasons of the plans that name the target, and are left without one.
+        public var plans: [String]
+
+        enum CodingKeys: String, CodingKey { case name, plans }
+
+        public init(name: String, plans: [String]) {
+            self.name = name
+            self.plans = plans
+        }
+    }
 
     /// The names of the added, removed and changed targets, each sorted. A renamed target has its former name in `removed`, and its new one
     /// in `added`.
@@ -85,7 +117,7 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
         }
     }
 
-    enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings, names }
+    enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings, names, losses, renames }
 
     public init(added: Int, removed: Int, changed: Int, renamed: Int = 0) {
         self.added = added

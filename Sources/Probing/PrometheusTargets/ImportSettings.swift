@@ -25,19 +25,14 @@ public struct ImportSettings: Sendable {
     public var knownModules: Set<String> = []
     /// The further targets (see `OwnerIndex`) that are imported already, by the name of the first target with the same probe.
     private(set) var knownFurtherTargets: [String: [Target]] = [:]
-    /// The `Target.ownerSuffix` and the job of the targets that are imported already, by their names.
-    private(set) var knownOwners: [String: (suffix: String, job: String)] = [:]
-    /// The names of the further targets that only other servers list.
-    private var ofOtherServers: Set<String> = []
-    private var maintained: MaintainedNames?
+    /// The jobs of the targets that are imported already, by the targets' names.
+    private(set) var knownSources: [String: String] = [:]
 
     public init(server: String) { self.server = server }
 
-    /// Records the targets that are imported already, and the names that have a maintenance or a plan.
+    /// Records the targets that are imported already.
     public mutating func remember(_ view: ClusterHealthView) {
         for target in view.targetSet.targets where !target.source.isEmpty { remember(target) }
-        ofOtherServers = Set(view.targetSet.targets(importedWithout: server).filter(\.isFurther).map(\.name))
-        maintained = MaintainedNames(view)
     }
 
     /// Records a target that is imported already.
@@ -46,48 +41,15 @@ public struct ImportSettings: Sendable {
         knownLabels[target.name] = target.labels
         knownJobs.insert(target.source)
         knownModules.insert(target.module)
-        let suffix: String = target.ownerSuffix
-        knownOwners[target.name] = (suffix, target.source)
+        knownSources[target.name] = target.source
         guard target.isFurther else { return }
-        knownFurtherTargets[String(target.name.dropLast(suffix.count)), default: []].append(target)
+        knownFurtherTargets[String(target.name.dropLast(target.ownerSuffix.count)), default: []].append(target)
     }
 
-    /// Whether the probe with this plain name is imported already, for any owner.
-    func isImported(_ name: String) -> Bool { knownAddresses[name] != nil || knownFurtherTargets[name] != nil }
+    /// The address of the probe with this plain name, if it is imported already for any owner.
+    func address(named name: String) -> String? { knownAddresses[name] ?? knownFurtherTargets[name]?.first?.address }
 
-    /// Chooses which of a probe's entries gets the plain name. The others get their `ownerSuffix` appended.
-    ///
-    /// The first entry gets it, unless one of the probe's names has a maintenance or a plan. Then each entry keeps the name that it has,
-    /// because these follow names, and an entry that one poll lacks may be back in the next.
-    ///
-    /// - Parameter entries: sorted by rank.
-    /// - Returns: an index of `entries`, or nil if the plain name stays unused.
-    func holder(of name: String, among entries: [Target]) -> Int? {
-        func isMaintained(_ suffix: String) -> Bool { maintained?.contains(name + suffix) == true }
-        let suffixes: [String] = entries.map(\.ownerSuffix)
-        var former: (suffix: String, job: String)? = knownOwners[name]
-        // An entry's last name stays listed for some polls. If that name gets a maintenance meanwhile, the entry returns to it.
-        if let suffix = former?.suffix, knownOwners[name + suffix] != nil, !suffix.isEmpty, isMaintained(suffix), !isMaintained("") {
-            former = nil
-        }
-        // An entry without an owner is only imported if it is the first, and can have no other name.
-        if suffixes[0] == former?.suffix || suffixes[0].isEmpty { return 0 }
-        let known: [Target] = knownFurtherTargets[name] ?? []
-        guard ([""] + suffixes + known.map(\.ownerSuffix)).contains(where: isMaintained) else { return 0 }
-        if let index = suffixes.firstIndex(where: { $0 == former?.suffix }) { return index }
-        // An unknown owner in the place of the former one is an edit of the labels.
-        let unnamed: [Int] = entries.indices.filter { knownOwners[name + suffixes[$0]] == nil && !isMaintained(suffixes[$0]) }
-        let team: String? = knownLabels[name]?.first { $0.name == "team" }?.value
-        if former != nil, let index = unnamed.first(where: { entries[$0].label("team") == team }) { return index }
-        // For each further target that a job has lost on this server, one of the job's new owners continues that target.
-        let lost: [Target] = known.filter { !suffixes.contains($0.ownerSuffix) && !ofOtherServers.contains($0.name) }
-        let gained: [Int] = unnamed + entries.indices.filter { ofOtherServers.contains(name + suffixes[$0]) }
-        let others: [Int] = unnamed.filter { index in
-            let job: String = entries[index].source
-            return gained.count { entries[$0].source == job } > lost.count { $0.source == job }
-        }
-        return others.first { entries[$0].source == former?.job } ?? others.first
-    }
+    func isImported(_ name: String) -> Bool { address(named: name) != nil }
 
     /// Whether Prometheus and all nodes run on one machine. Only then does a target's loopback address mean the same host to all of them.
     var sharesLoopback: Bool { Endpoint(server).isLoopback && (nodes.count <= 1 || nodes.allSatisfy { Endpoint($0.address).isLoopback }) }

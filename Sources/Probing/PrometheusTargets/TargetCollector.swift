@@ -58,7 +58,8 @@ struct TargetCollector {
 
     private static func lines(_ remarks: [String: Int]) -> [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
-    /// Names the targets, and completes the warnings. Call it once, after the last `add`.
+    /// Proposes the targets' names, and completes the warnings. Call it once, after the last `add`. `ImportRule` keeps the names of the
+    /// entries that are imported already.
     mutating func finish() -> SourcePoll.Result {
         // The poll can fail if the jobs use several exporters and the user has not chosen among them. This cluster's nodes count as one
         // exporter. Only new targets cause the failure, so imported jobs can be moved to the cluster one at a time.
@@ -75,12 +76,7 @@ struct TargetCollector {
         for (key, first) in namedTargets.sorted(by: { $0.target.name < $1.target.name }) {
             let further: [Target] = furtherTargets(beside: first, key, atMost: room)
             room -= further.count
-            let entries: [Target] = [first] + further
-            let holder: Int? = settings.holder(of: first.name, among: entries)
-            for (index, var entry) in entries.enumerated() {
-                entry.name = index == holder ? first.name : first.name + entry.ownerSuffix
-                listed.append(entry)
-            }
+            listed += [first] + further
         }
         return .listed(TargetList(listed))
     }
@@ -109,7 +105,7 @@ struct TargetCollector {
             // While the labels `team` and `severity` are not known, the job's further targets stay as they are.
             let isPending: Bool = active.parameters["target"] != nil && settings.relabelling.job(active.configuredJob).isPending
             let further: [Target] = isPending ? settings.knownFurtherTargets[target.name]?.filter { $0.source == target.source } ?? [] : []
-            if further.isEmpty || settings.knownOwners[target.name]?.job == target.source { keep(target, written: written) }
+            if further.isEmpty || settings.knownSources[target.name] == target.source { keep(target, written: written) }
             for var known in further {
                 known.name = target.name
                 keep(known, written: written)
@@ -187,7 +183,7 @@ struct TargetCollector {
         var taken: Set<String> = []
         func rank(_ one: Target) -> (Int, String) { (known.contains(one.address) ? 0 : 1, one.address) }
         for (key, var target, names) in unnamed.sorted(by: { rank($0.target) < rank($1.target) }) {
-            let own = known.contains(target.address) ? names.first { settings.knownAddresses[$0] == target.address } : nil
+            let own = known.contains(target.address) ? names.first { settings.address(named: $0) == target.address } : nil
             target.name = own ?? names.first { !taken.contains($0) } ?? target.name
             taken.insert(target.name)
             named.append((key, target))

@@ -249,7 +249,8 @@ def test_a_deployment_names_its_changes_and_needs_no_first_machine(start_cluster
     assert json.loads(apply(first, "--json", name="a"))["has_changes"]
     cluster.wait_for(dict.fromkeys(first, "down"), "b")
     cluster.kill("a")
-    assert apply(second, "--dry-run") == "adds 1, removes 1, changes 1\n  add     new\n  remove  old\n  change  db\n"
+    assert apply(second, "--dry-run") == ("adds 1, removes 1, changes 1\n  add     new\n  remove  old\n  change  db\n"
+                                          "the history of old ends, because no target continues it\n")
     tried = json.loads(apply(second, "--dry-run", "--json"))
     assert tried["has_changes"] and tried["dry_run"] and tried["changes"]["names"]["removed"] == ["old"] and "old" in cluster.targets("b")
     apply(second)

@@ -83,6 +83,7 @@ import WireFormat
         outages.restsOnProbes = restsOnProbes
         outages.appliesOwnHolds = !restsOnProbes
         outages.masksPages = restsOnProbes
+        outages.keepsMembers = !restsOnProbes
         outages.responded = [TargetID(1), TargetID(4)]
         outages.independent = [TargetID(2)]
         var round = Examples.round
@@ -93,6 +94,30 @@ import WireFormat
         report.responses = [WantedProbe(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
         let frame = Frame.raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1))), HealthAttachment(targets: report))
         #expect(try FrameCoding.decode(FrameCoding.encode(frame)) == frame)
+    }
+
+    @Test func theLineageIsKeptAndChangesNoDigest() throws {
+        var views: [ClusterHealthView] = []
+        for isPaired in [true, false] {
+            var view = ClusterHealthView()
+            for names in [["db"], ["main", "second"], ["main", "second", "third"]] {
+                let time = ClusterTime(milliseconds: 1)
+                let wall = WallTime(milliseconds: 1)
+                let list = TargetList(names.map { Target(name: $0, address: $0 == "second" ? "web:1" : "db:1") })
+                var change = try view.change(for: .apply(list, at: "a"), members: nil, at: time, wallTime: wall)
+                change?.isPaired = isPaired
+                var round = HealthRound(clusterTime: time, wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
+                round.targetSet = TargetSetRound(change: change)
+                #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+                _ = view.apply(round)
+            }
+            let descents = try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet.rows.map(\.descent)
+            let origin = NameKey.of("db")
+            let renamed = Descent(origin: origin, predecessor: TargetID(1))
+            #expect(descents == [renamed, Descent(), Descent(origin: origin, predecessor: TargetID(2), twin: TargetID(2))])
+            views.append(view)
+        }
+        #expect(SnapshotCoding.digest(of: views[0], at: LogIndex(3)) == SnapshotCoding.digest(of: views[1], at: LogIndex(3)))
     }
 
     @Test func plansAreKeptAndChangeTheDigest() throws {

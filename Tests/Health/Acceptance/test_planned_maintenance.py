@@ -194,7 +194,7 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     # A machine is swapped during its plan. Taking the new one out leaves the old one in.
     eventually(lambda: plan("web"))
     cluster.wait_for({"db1": "up", "web": "maintenance"})
-    write_targets(tmp_path, {"old": targets["web"], "web": Target(cleanup)})
+    write_targets(tmp_path, {"old": targets["web"], "web": Target(cleanup)}, old={"team": "web"})
     cluster.wait_for({"old": "maintenance", "web": "maintenance"})
     cluster.succeed("maintenance", "off", "web")
     cluster.wait_for({"old": "maintenance", "web": "up"})

@@ -58,7 +58,7 @@ extension Alert {
     subscript(label: String) -> String { labels.first { $0.name == label }?.value ?? "" }
 
     /// Its member, without what the simulation's renames have appended.
-    var who: String { String(self["member"].prefix { $0 != "." }) }
+    var who: String { String(self["member"].prefix { $0 != "." && $0 != "#" }) }
 
     var identity: [String] { labels.map { "\($0.name)=\($0.value)" } }
 

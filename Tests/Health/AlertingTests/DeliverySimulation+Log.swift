@@ -129,11 +129,9 @@ extension ClusterHealthView {
         let sorted = list.sorted { $0.name < $1.name }
         guard sorted != targetSet.targets.sorted(by: { $0.name < $1.name }) else { return nil }
         let wall = wallTime ?? WallTime(milliseconds: 0)
-        guard var change = try? targetSet.change(for: .apply(TargetList(sorted), at: "a"), members: membership, at: time, wallTime: wall)
-        else {
+        guard let change = try? change(for: .apply(TargetList(sorted), at: "a"), members: membership, at: time, wallTime: wall) else {
             preconditionFailure("the list is refused")
         }
-        handOnMaintenance(in: &change, at: time)
         return change
     }
 }

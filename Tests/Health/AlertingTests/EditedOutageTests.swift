@@ -80,17 +80,63 @@ struct EditedOutageTests {
         var world = paged()
         world.edit([Target("db"), Target("new", at: "db", ["team": "web"])])
         world.decide(.refused, ["new"])
-        #expect(world.pages == ["db 30", "new 40"] && world.resolves == [])
+        world.wait(until: 80)
+        #expect(world.pages == ["db 30", "new 70"] && world.resolves == [])
     }
 
-    @Test func anAlertGivesUpANameThatAnotherTargetTakes() {
+    @Test func besideTheLastReleaseAnAlertGivesUpANameThatAnotherTargetTakes() {
         var world = paged()
+        world.keepsMembers = false
         world.edit([Target("new", at: "db")])
         world.decide(.refused, ["new"])
         world.wait(until: 50)
         world.edit([Target("new", at: "db"), Target("db", at: "other")])
         world.decide(nil, ["db"])
         #expect(world.pages == ["db 30", "new 50"] && world.resolves == ["new is still down, and now alerts with other labels"])
+    }
+
+    /// The first team has the plain name.
+    private func teams(_ teams: String..., hold: String = "30s") -> [Target] {
+        teams.map { Target($0 == teams[0] ? "db" : "db#" + $0, at: "db", ["quorum_alert_for": $0 == "lab" ? "30s" : hold, "team": $0]) }
+    }
+
+    private func pagedForTwoTeams(hold: String = "30s") -> OutageWorld {
+        var world = OutageWorld()
+        world.edit(teams("lab", "shop", hold: hold))
+        world.decide(.refused, ["db", "db#shop"])
+        world.wait(until: 40)
+        return world
+    }
+
+    @Test(arguments: ["lab", "shop"]) func aTeamThatDeletesItsEntryLeavesTheOthersPageOpen(staying: String) {
+        var world = pagedForTwoTeams()
+        let own = world.rules.firing.filter { $0["team"] == staying }.map(\.labels)
+        world.edit(teams(staying))
+        if staying == "shop" { world.decide(.refused, ["db"]) }
+        world.wait(until: 100)
+        #expect(world.rules.firing.map(\.labels) == own && world.pages.count == 2)
+        #expect(world.resolves.count == 1 && world.resolves[0].hasSuffix(" was removed from the targets"))
+    }
+
+    @Test func twoPagesKeepTheirMembersThroughASwapAndASilenceIsForOne() {
+        var world = pagedForTwoTeams()
+        world.edit(teams("shop", "lab"))
+        world.decide(.refused, ["db", "db#lab"])
+        world.wait(until: 100)
+        #expect(world.pages == ["db 30", "db#shop 30"] && world.resolves == [])
+        let reading = ViewReading(world.view)
+        for (name, team) in [("db", "shop"), ("db#lab", "lab")] {
+            let chosen = DueAlerts(reading, sender: OutageWorld.sender).alerts(in: SilenceScope([name], in: reading))
+            #expect(chosen.map { $0["team"] } == [team])
+        }
+    }
+
+    @Test(arguments: [true, false]) func aLaterPageAvoidsTheMemberThatAnotherTeamMayHaveSilenced(isDeleted: Bool) {
+        var world = pagedForTwoTeams(hold: "2m")
+        world.edit(isDeleted ? teams("shop", hold: "2m") : teams("shop", "lab", hold: "2m"))
+        world.decide(.refused, isDeleted ? ["db"] : ["db", "db#lab"])
+        world.wait(until: 130)
+        #expect(world.pages == ["db 30", "db#shop 120"])
     }
 
     @Test func aNewTeamIsPagedAndANewSettingIsNot() {

@@ -17,6 +17,8 @@ struct OutageWorld {
     var appliesOwnHolds: Bool = true
     /// False in the rounds that version 2.0 has stored.
     var masksPages = true
+    /// False while a member runs version 2.1.
+    var keepsMembers = true
     /// Whether the probers confirm each state as soon as a page asks for that.
     var answers = true
     private var now: Int64 = 0
@@ -71,6 +73,7 @@ struct OutageWorld {
         round.outages?.restsOnProbes = restsOnProbes
         round.outages?.appliesOwnHolds = appliesOwnHolds
         round.outages?.masksPages = masksPages
+        round.outages?.keepsMembers = keepsMembers
         if answers {
             let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
             round.outages?.responded = asking.map { view.targetSet.rows[$0.position].id }

@@ -85,24 +85,24 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
     }
 
     @Test(arguments: [["new", "old"], ["old", "new"]], [false, true])
-    mutating func aRunningPlanAlsoCoversTheEntryOfANewTeam(teams: [String], isByLabel: Bool) throws {
+    mutating func aRunningPlanLeavesOutTheEntryOfANewTeam(teams: [String], isByLabel: Bool) throws {
         let hosts = ["db"] + (1..<50).map { "db\($0)" }
         try leader.take(entries(teams: ["old"], hosts: hosts))
         try leader.take(.plan(plan(isByLabel ? .labels([Target.Label(name: "team", value: "old")]) : .target("db"), 0..<300)))
         try leader.take(entries(teams: teams, hosts: hosts))
         leader.reach(100)
-        #expect(leader.reasons.keys.sorted() == (isByLabel ? hosts : ["db"]).flatMap { [$0, "\($0)#\(teams[1])"] }.sorted())
+        #expect(leader.reasons.keys.sorted() == (isByLabel ? hosts : ["db"]).map { teams[0] == "old" ? $0 : "\($0)#old" }.sorted())
         leader.reach(300)
         #expect(leader.reasons == [:])
     }
 
-    @Test(arguments: [["new", "old"], ["old", "new"]]) mutating func offAlsoHoldsForTheEntryOfANewTeam(teams: [String]) throws {
+    @Test(arguments: [["new", "old"], ["old", "new"]]) mutating func offHoldsOnlyForTheEntryOfItsTeam(teams: [String]) throws {
         try leader.take(entries(teams: ["old"], hosts: ["db", "web"]))
         try leader.take(.windows([window(.labels([]), 0..<200)]))
         try leader.take(.maintain(["db"], nil))
         try leader.take(entries(teams: teams, hosts: ["db", "web"]))
         leader.reach(100)
-        #expect(leader.reasons.keys.sorted() == ["web", "web#\(teams[1])"])
+        #expect(leader.reasons.keys.sorted() == [teams[0] == "new" ? "db" : "db#new", "web", "web#\(teams[1])"])
     }
 
     @Test(arguments: [false, true]) mutating func aRenamedEntryKeepsItsMaintenanceWhenItComesFirst(isPlanned: Bool) throws {
@@ -130,7 +130,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         try leader.maintain("db", until: 300)
         try leader.take(.plan(plan(.target("db"), 500..<600)))
         try leader.take(after)
-        #expect(leader.reasons == (isOfTeam ? ["db": "by hand", "db#old": "by hand"] : ["db#old": "by hand"]))
+        #expect(leader.reasons == ["db#old": "by hand"])
         leader.reach(550)
         #expect(leader.reasons == ["db#old": "planned"])
     }
@@ -318,7 +318,8 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         (full.given, full.chosen) = (Membership.Maintenance(endMilliseconds: 1, reason: ""), NameKey.all(of: names))
         #expect(full.chosen.count == names.count)
         let listed = names.dropFirst() + ["new"]
-        let next = MaintenanceSchedule(plans: [full]).following([(names[0], "new")], listed: Array(listed))
+        let next = MaintenanceSchedule(plans: [full]).following(
+            [], copies: [Inheritance.Move(former: names[0], new: "new")], foreign: [], listed: Array(listed))
         #expect(next.plans[0].chosen == NameKey.all(of: Array(listed)))
     }
 

@@ -24,10 +24,7 @@ struct PlanningLeader {
     }
 
     mutating func take(_ command: TargetSetCommand) throws(TargetSetRefusal) {
-        if var change = try view.targetSet.change(for: command, members: view.membership, at: time, wallTime: wall) {
-            view.handOnMaintenance(in: &change, at: time)
-            apply(change)
-        }
+        if let change = try view.change(for: command, members: view.membership, at: time, wallTime: wall) { apply(change) }
         settle()
     }
 

@@ -20,8 +20,7 @@ import Testing
     private mutating func apply(_ targets: [Target], after milliseconds: Int64 = 0) throws {
         let (view, time) = (world.view, ClusterTime(milliseconds: UInt64(world.time + milliseconds)))
         let command = TargetSetCommand.apply(TargetList(targets), at: "a")
-        var change = try #require(try view.targetSet.change(for: command, members: nil, at: time, wallTime: WallTime(milliseconds: 0)))
-        view.handOnMaintenance(in: &change, at: time)
+        let change = try #require(try view.change(for: command, members: nil, at: time, wallTime: WallTime(milliseconds: 0)))
         world.change(after: milliseconds) { planned, _ in planned = change }
     }
 
@@ -36,7 +35,8 @@ import Testing
 
     private func keyed(_ number: Int, team: String = "", host: String = "a") -> Target {
         let address = "https://\(host)/v3/9aa3d95b3bc440fa88ea12eaa445616\(number)"
-        return Target(name: MaskedName(address + team)?.text() ?? "", address: address, probe: .http)
+        let labels = team.isEmpty ? [] : [Target.Label(name: "team", value: String(team.dropFirst()))]
+        return Target(name: MaskedName(address + team)?.text() ?? "", address: address, probe: .http, labels: labels)
     }
 
     @Test(arguments: [([1], [2], true), ([1, 2], [2, 3], true), ([1], [2, 3], false), ([1, 2], [3], false), ([1], [1, 2], false)])
@@ -55,7 +55,7 @@ import Testing
         let (before, zero) = (world.view.targetSet, ClusterTime(milliseconds: 0))
         let command = TargetSetCommand.apply(TargetList(lists[1]), at: "a")
         let change = try #require(try before.change(for: command, members: nil, at: zero, wallTime: WallTime(milliseconds: 0)))
-        #expect(before.renames(in: change) == 100 && change.heirs.count == 100)
+        #expect(Inheritance(before, change).continued.count == 100 && change.heirs.count == 100)
         for heir in change.heirs {
             let former = before.targets[try #require(before.position(of: heir.predecessor))]
             #expect(MaskedName.outline(of: former.name) == MaskedName.outline(of: change.added[heir.index].name))
@@ -88,9 +88,6 @@ import Testing
 
     @Test mutating func aRenameKeepsBoth() throws {
         maintain(world.view.targetSet.lastID)
-        var change = TargetSetChange()
-        (change.removed, change.added) = ([world.view.targetSet.lastID], [named("new"), TargetSetFixture.target("other")])
-        #expect(world.view.targetSet.renames(in: change) == 1)
         try apply([named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
     }
@@ -117,7 +114,7 @@ import Testing
         #expect(world.totals() == UptimeTotals() && reason == nil)
     }
 
-    /// Version 2.0 imports the label as an ordinary one, and its replicas take such a target for a twin.
+    /// The entry is not paired, as in an old store. Version 2.0 has imported the label as an ordinary one, and took the target for a twin.
     @Test(arguments: ["", "job"]) mutating func anotherMethodSharesNothingUnlessItIsImported(source: String) throws {
         var posting: Target = named("posting")
         posting.labels.insert(Target.Label(name: Target.Check.method.rawValue, value: "POST"), at: 1)
@@ -127,10 +124,10 @@ import Testing
     }
 
     @Test(arguments: [
-        (Target.Check.dnsType, "MX", "TXT", false), (.dnsServer, "ns1", "ns2", false), (.method, "POST", "PUT", false),
+        (Target.Check.dnsType, "MX", "TXT", false), (.dnsServer, "ns1", "ns2", false), (.method, "POST", "PUT", true),
         (.dnsType, "MX", "mx", true), (.dnsAnswer, "192.0.2.1", "192.0.2.2", true), (.headers, "Key: 1", "Key: 2", true),
     ])
-    mutating func anotherVariantIsNoRename(check: Target.Check, old: String, new: String, inherits: Bool) throws {
+    mutating func anotherLookupIsNoRename(check: Target.Check, old: String, new: String, inherits: Bool) throws {
         func target(_ name: String, _ value: String) -> Target {
             var target = Target(name: name, address: "shop.example", labels: [Target.Label(name: check.rawValue, value: value)])
             if Target.Check.ofDNS.contains(check) { target.module = Target.builtInPrefix + Target.dnsLookup }
@@ -139,10 +136,6 @@ import Testing
         let (before, after) = (target("old", old), target("new", new))
         try apply([before])
         maintain(world.view.targetSet.lastID)
-        var change = TargetSetChange()
-        change.removed = [world.view.targetSet.lastID]
-        change.added = [after]
-        #expect(world.view.targetSet.renames(in: change) == (inherits ? 1 : 0))
         try apply([after])
         #expect(reason == (inherits ? "work" : nil))
     }
@@ -189,10 +182,12 @@ import Testing
         #expect(world.totals() == UptimeTotals(up: 2 * day))
     }
 
-    @Test(arguments: [0, 1, 2]) mutating func anAddressThatIsUsedLaterOrProbedOtherwiseInheritsNothing(way: Int) throws {
+    @Test(arguments: [0, 1, 2]) mutating func anAddressThatIsUsedLaterOrForAnotherSiteInheritsNothing(way: Int) throws {
         maintain(world.view.targetSet.lastID)
         var other = named("new")
-        if way == 0 { try apply([]) } else if way == 1 { other.module = "web" } else { other.hostname = "h" }
+        if way == 0 { try apply([]) }
+        if way == 1 { other.labels.append(Target.Label(name: Target.probersLabel, value: "m1")) }
+        if way == 2 { other.hostname = "h" }
         try apply([other])
         #expect(world.totals() == UptimeTotals() && reason == nil)
     }

@@ -45,7 +45,7 @@ struct TargetSetFixture {
     @discardableResult
     mutating func change(_ command: TargetSetCommand) throws(TargetSetRefusal) -> Bool {
         let time = ClusterTime(milliseconds: milliseconds)
-        let change = try view.targetSet.change(for: command, members: view.membership, at: time, wallTime: wall)
+        let change = try view.change(for: command, members: view.membership, at: time, wallTime: wall)
         guard let change else { return false }
         var part = TargetSetRound(change: change)
         if command.requiredLevel == FeatureLevel.probers { part.requiredLevel = FeatureLevel.probers }

@@ -51,14 +51,6 @@ import Testing
         #expect(TargetSetOverview(cluster.view.targetSet, at: ClusterTime(milliseconds: 9)).count(.unknown) == 3)
     }
 
-    @Test(arguments: [
-        ("T42", ["t42"]), ("t42:80", ["t42"]), ("r3 t3", (30..<40).map { "t\($0 + 1)" }.filter { $0.hasPrefix("t3") }), ("rack", []),
-        ("", (1...100).map { "t\($0)" }.sorted()), ("4242", []), ("  t7  r6 ", ["t70"]),
-    ])
-    func aSearchFindsAllWordsInNameAddressOrLabels(text: String, found: [String]) throws {
-        #expect(names(try overview(cluster()), TargetFilter(text: text)) == found)
-    }
-
     @Test func aLabelIsComparedAsAWhole() throws {
         let overview = try overview(cluster())
         #expect(names(overview, TargetFilter(labels: [Target.Label(name: "rack", value: "r9")])).count == 10)

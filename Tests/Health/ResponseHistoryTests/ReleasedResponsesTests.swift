@@ -32,8 +32,12 @@ struct ReleasedResponsesTests {
         let packed = try #require(Data(base64Encoded: try Data(contentsOf: fixture), options: .ignoreUnknownCharacters))
         try Data(try gunzip([UInt8](packed), maximumCount: 1 << 20)).write(to: directory.appending(path: ResponseFile.name))
         var file = ResponseFile(directory: directory.path, tally: ResponseTally()) { true }
-        let ids = targets.indices.map { TargetID(UInt32($0 + 100)) }
-        file.follow(targets, ids: ids, lastID: TargetID(200), isCurrent: true)
+        var view = ClusterHealthView()
+        // `twin` is added later, as it was then.
+        for list in [listed.filter { $0.name != "twin" }, listed, targets] { view.list(list) }
+        let rows = zip(view.targetSet.rows, view.targetSet.targets)
+        let ids = targets.compactMap { target in rows.first { $0.1.name == target.name }?.0.id }
+        file.follow(view.targetSet, isCurrent: true)
         let reply = file.reply(to: ResponseQuery(targets: ids, ranges: [range]))
         #expect(file.problem == nil && !reply.isExample && reply.firstDay == Self.secondHour / 24 - 1)
         return try #require(reply.figures)

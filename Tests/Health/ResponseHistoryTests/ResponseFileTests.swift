@@ -12,8 +12,8 @@ private final class Node: @unchecked Sendable {
     private(set) var hour: Int64 = 500_004
     var hasRoom = true
     var hangs = false
-    private var listed: [(id: TargetID, target: Target)] = []
-    private var lastID: UInt32 = 0
+    private var view = ClusterHealthView()
+    private var listed: [(id: TargetID, target: Target)] { zip(view.targetSet.rows, view.targetSet.targets).map { ($0.id, $1) } }
 
     init(_ targets: [Target] = [site("a")]) throws {
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
@@ -27,18 +27,12 @@ private final class Node: @unchecked Sendable {
 
     private func open() -> ResponseFile { ResponseFile(directory: directory.path, tally: tally) { [unowned self] in hasRoom } }
 
-    /// A target keeps its ID while its name and address stay.
     func list(_ targets: [Target], isRunning: Bool = true) {
-        listed = targets.map { target in
-            lastID += 1
-            return (listed.first { ($0.target.name, $0.target.address) == (target.name, target.address) }?.id ?? TargetID(lastID), target)
-        }.sorted { $0.id < $1.id }
+        view.list(targets)
         if isRunning { tell(isCurrent: true) }
     }
 
-    private func tell(isCurrent: Bool) {
-        file.follow(listed.map(\.target), ids: listed.map(\.id), lastID: TargetID(lastID), isCurrent: isCurrent)
-    }
+    private func tell(isCurrent: Bool) { file.follow(view.targetSet, isCurrent: isCurrent) }
 
     func wait(hours: Int64) {
         hour += hours
@@ -55,8 +49,9 @@ private final class Node: @unchecked Sendable {
         try meanwhile()
         tally = ResponseTally()
         file = open()
-        let ids = replaying.indices.map { TargetID(UInt32($0 + 1)) }
-        file.follow(replaying, ids: ids, lastID: ids.last ?? TargetID(0), isCurrent: false)
+        var older = ClusterHealthView()
+        older.list(replaying)
+        file.follow(older.targetSet, isCurrent: false)
         tell(isCurrent: catchesUp)
         tally.advance(to: isTimeKnown ? now : WallTime(milliseconds: 0), isKnown: isTimeKnown)
     }
@@ -139,6 +134,36 @@ private func site(_ name: String, _ address: String? = nil, status: String? = ni
         try node.restart(isClean: true)
         node.list(before)
         #expect(node.probes().values.sorted() == [3, 4, 4, 4, 4])
+    }
+
+    @Test(arguments: [true, false]) func `an entry keeps its own history when it gets the name of another`(isRunning: Bool) throws {
+        func entry(_ name: String, _ team: String) -> Target {
+            Target(name: name, address: "db:80", labels: [Target.Label(name: "team", value: team)])
+        }
+        let both = [entry("db:80", "lab"), entry("db:80#shop", "shop")]
+        let node = try Node([both[0]])
+        node.probe(times: 10)
+        node.list(both)
+        node.probe()
+        let alone = [entry("db:80", "shop")]
+        if isRunning { node.list(alone) } else { try node.restart(isClean: true) { node.list(alone, isRunning: false) } }
+        node.probe()
+        #expect(node.probes() == ["db:80": 2])
+        try node.restart(isClean: true)
+        node.list(both)
+        #expect(node.probes() == ["db:80": 11, "db:80#shop": 2])
+    }
+
+    @Test func `a node that is away for several edits follows them all`() throws {
+        let node = try Node([site("main", "https://x.example")])
+        node.probe(times: 10)
+        try node.restart(isClean: true) {
+            node.list([site("main", "https://y.example")], isRunning: false)
+            node.list([site("main", "https://y.example"), site("next", "https://y.example")], isRunning: false)
+            node.list([site("next", "https://y.example")], isRunning: false)
+            node.list([site("next", "https://y.example"), site("main", "https://z.example")], isRunning: false)
+        }
+        #expect(node.probes() == ["next": 10, "main": 0])
     }
 
     @Test func `an older list in the log changes no history at a restart`() throws {

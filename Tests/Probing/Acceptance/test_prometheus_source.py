@@ -15,10 +15,7 @@
 # - The selector also selects imported targets that have the label `member=NAME` in Prometheus.
 #
 # The name of an imported target:
-# - An imported target's name is `TARGET#MODULE`, followed by `#HOSTNAME` if it has a `hostname`. A target of an ordinary job is called
-#   `host:port`. If a different target already has that name, `@JOB` is appended. Tokens in names and labels are masked, and a name with a
-#   masked token has the form `TARGET#HASH#MODULE`. If jobs probe the same target for another `team` or `severity`, the job with the
-#   shortest interval keeps the name, and the others' targets get `#TEAM#SEVERITY` appended.
+# - Tokens in names and labels are masked, and a name with a masked token has the form `TARGET#HASH#MODULE`.
 #
 # The same probe in several jobs:
 # - If the intervals are equal, the job whose name sorts first wins.

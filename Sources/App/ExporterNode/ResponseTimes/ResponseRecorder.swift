@@ -125,9 +125,7 @@ final class ResponseRecorder: Service {
         let snapshot: ReplicaSnapshot = driver.snapshot
         let list: List = List(snapshot)
         return disk.withLock { disk in
-            if list != disk.told {
-                disk.file.follow(list.targets, ids: snapshot.view.targetSet.rows.map(\.id), lastID: list.lastID, isCurrent: list.isCurrent)
-            }
+            if list != disk.told { disk.file.follow(snapshot.view.targetSet, isCurrent: list.isCurrent) }
             disk.told = list
             disk.file.writeEndedHours()
             return body(&disk.file)

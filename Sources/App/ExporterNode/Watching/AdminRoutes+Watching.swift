@@ -97,7 +97,7 @@ extension AdminRoutes {
         let change: TargetSetChange?
         do throws(TargetSetRefusal) {
             if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
-            change = try view.targetSet.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
+            change = try view.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
         } catch {
             throw HTTPError(409, "refused", OperatorWords.reason(error))
         }
@@ -110,6 +110,7 @@ extension AdminRoutes {
             }
             + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
+        document.losses = change.flatMap { TargetChangesDocument.losses(by: $0, of: view.targetSet) }
         return document
     }
 
@@ -163,18 +164,28 @@ extension TargetChangesDocument {
     ///
     /// - Parameter change: the change to the target set, or nil if nothing changes.
     init(_ change: TargetSetChange?, of targetSet: TargetSet) {
-        func names(_ ids: [TargetID]?) -> Set<String> {
-            Set((ids ?? []).compactMap(targetSet.position(of:)).map { targetSet.targets[$0].name })
-        }
-        let removed: Set<String> = names(change?.removed)
-        let added: Set<String> = Set(change?.added.map(\.name) ?? [])
-        let edited: Set<String> = names(change?.relabelled.map(\.target)).union(names(change?.updated.map(\.id)))
-        // A target whose address or probe has changed appears as both removed and added. Report it as changed.
+        let change: TargetSetChange = change ?? TargetSetChange()
+        func names(_ ids: [TargetID]) -> [String] { ids.compactMap(targetSet.position(of:)).map { targetSet.targets[$0].name } }
+        let continued: [Inheritance.Move] = Inheritance(targetSet, change).continued
+        // A target whose address or probe has changed is both removed and added. Report it as changed.
+        let moved: Set<String> = Set(continued.filter { $0.former == $0.new }.map(\.new))
         let all: Names = Names(
-            added: added.subtracting(removed).sorted(), removed: removed.subtracting(added).sorted(),
-            changed: edited.union(added.intersection(removed)).sorted())
-        let renamed: Int = change.map(targetSet.renames(in:)) ?? 0
+            added: Set(change.added.map(\.name)).subtracting(moved).sorted(),
+            removed: Set(names(change.removed)).subtracting(moved).sorted(),
+            changed: moved.union(names(change.relabelled.map(\.target) + change.updated.map(\.id))).sorted())
+        let renamed: Int = continued.count - moved.count
         self.init(added: all.added.count - renamed, removed: all.removed.count - renamed, changed: all.changed.count, renamed: renamed)
         self.names = all
+        let pairs: [Rename] = continued.filter { $0.former != $0.new }.map { Rename(from: $0.former, to: $0.new) }
+        if !pairs.isEmpty { renames = pairs.sorted { $0.from < $1.from } }
+    }
+
+    /// What the targets take along that the change removes, and that no other target continues. Nil if there are no such targets.
+    static func losses(by change: TargetSetChange, of targetSet: TargetSet) -> [Loss]? {
+        let plans: [MaintenancePlan] = targetSet.schedule.plans.filter { $0.start < $0.end }
+        let losses: [Loss] = Inheritance(targetSet, change).ended.sorted().map { name in
+            Loss(name: name, plans: plans.filter { $0.subject == .target(name) }.map(\.reason))
+        }
+        return losses.isEmpty ? nil : losses
     }
 }

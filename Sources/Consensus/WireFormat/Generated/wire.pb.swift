@@ -2282,6 +2282,7 @@ struct WireRosterChange: ProtobufMessage {
     var hasNotices: Bool { _notices != nil }
     var heirs: [UInt32] = []
     var predecessors: [UInt32] = []
+    var paired: Bool = false
     var unknownFields: [UInt8] = []
 
     struct Relabelled: ProtobufMessage {
@@ -2396,6 +2397,7 @@ struct WireRosterChange: ProtobufMessage {
             case 122: try reader.packed(&heirs) { reader throws(MalformedProtobuf) in try reader.uint32() }
             case 128: predecessors.append(try reader.uint32())
             case 130: try reader.packed(&predecessors) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 136: paired = try reader.bool()
             default: return false
         }
         return true
@@ -2417,6 +2419,7 @@ struct WireRosterChange: ProtobufMessage {
         if let value = _notices { writer.tag(114); writer.message(value) }
         if !heirs.isEmpty { writer.tag(122); writer.packed(heirs) { $0.uint32($1) } }
         if !predecessors.isEmpty { writer.tag(130); writer.packed(predecessors) { $0.uint32($1) } }
+        if paired != false { writer.tag(136); writer.bool(paired) }
     }
 }
 
@@ -2461,6 +2464,7 @@ struct WireRoster: ProtobufMessage {
     private var _notices: WireNotices?
     var notices: WireNotices { get { _notices ?? WireNotices() } set { _notices = newValue } }
     var hasNotices: Bool { _notices != nil }
+    var descents: [WireRoster.Descent] = []
     var unknownFields: [UInt8] = []
 
     struct EventKind: ProtobufEnum {
@@ -2471,6 +2475,31 @@ struct WireRoster: ProtobufMessage {
         static let blind: Self = Self(rawValue: 3)
         static let sighted: Self = Self(rawValue: 4)
         static let list: Self = Self(rawValue: 5)
+    }
+
+    struct Descent: ProtobufMessage {
+        var target: UInt32 = 0
+        var origin: UInt64 = 0
+        var predecessor: UInt32 = 0
+        var twin: UInt32 = 0
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 8: target = try reader.uint32()
+                case 17: origin = try reader.fixed64()
+                case 24: predecessor = try reader.uint32()
+                case 32: twin = try reader.uint32()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if target != 0 { writer.tag(8); writer.uint32(target) }
+            if origin != 0 { writer.tag(17); writer.fixed64(origin) }
+            if predecessor != 0 { writer.tag(24); writer.uint32(predecessor) }
+            if twin != 0 { writer.tag(32); writer.uint32(twin) }
+        }
     }
 
     struct Event: ProtobufMessage {
@@ -2575,6 +2604,7 @@ struct WireRoster: ProtobufMessage {
             case 210: warnings = try reader.message(_warnings.take())
             case 218: schedule = try reader.message(_schedule.take())
             case 226: notices = try reader.message(_notices.take())
+            case 234: descents.append(try reader.message())
             default: return false
         }
         return true
@@ -2608,6 +2638,7 @@ struct WireRoster: ProtobufMessage {
         if let value = _warnings { writer.tag(210); writer.message(value) }
         if let value = _schedule { writer.tag(218); writer.message(value) }
         if let value = _notices { writer.tag(226); writer.message(value) }
+        for value in descents { writer.tag(234); writer.message(value) }
     }
 }
 
@@ -3464,6 +3495,7 @@ struct WireOutageRound: ProtobufMessage {
     var independent: [UInt32] = []
     var appliesOwnHolds: Bool = false
     var masksPages: Bool = false
+    var keepsMembers: Bool = false
     var unknownFields: [UInt8] = []
 
     struct Note: ProtobufMessage {
@@ -3501,6 +3533,7 @@ struct WireOutageRound: ProtobufMessage {
             case 58: try reader.packed(&independent) { reader throws(MalformedProtobuf) in try reader.uint32() }
             case 64: appliesOwnHolds = try reader.bool()
             case 72: masksPages = try reader.bool()
+            case 80: keepsMembers = try reader.bool()
             default: return false
         }
         return true
@@ -3515,5 +3548,6 @@ struct WireOutageRound: ProtobufMessage {
         if !independent.isEmpty { writer.tag(58); writer.packed(independent) { $0.uint32($1) } }
         if appliesOwnHolds != false { writer.tag(64); writer.bool(appliesOwnHolds) }
         if masksPages != false { writer.tag(72); writer.bool(masksPages) }
+        if keepsMembers != false { writer.tag(80); writer.bool(keepsMembers) }
     }
 }

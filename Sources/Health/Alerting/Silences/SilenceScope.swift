@@ -12,6 +12,8 @@ public struct SilenceScope: Sendable {
     private var losses: [String] = []
     /// The names under which the scope's targets page, sorted. The page of a renamed target keeps the former name.
     private var pagedNames: [String] = []
+    /// Those of `names` under which another target still pages, sorted.
+    private var foreignNames: [String] = []
 
     /// Creates the scope of some targets, or of a member.
     public init(_ names: [String], in reading: ViewReading) {
@@ -20,6 +22,8 @@ public struct SilenceScope: Sendable {
         self.names = sorted
         alertName = nil
         isAllTargets = !reading.isEmpty && reading.allSatisfy(isNamed)
+        let ofOthers: [String] = reading.filter { !isNamed($0) }.compactMap(\.outage?.page?.subject.name)
+        foreignNames = ofOthers.filter { sorted.position(of: $0) != nil }.sorted()
         pagedNames = reading.filter(isNamed).compactMap(\.outage?.page?.subject.name).sorted()
         losses = reading.view.proberLosses.filter { $0.positions.allSatisfy { isNamed(reading[$0]) } }.map(\.probers)
     }
@@ -47,6 +51,7 @@ public struct SilenceScope: Sendable {
             let probers: [String] = subject.member.split(separator: ",").map(String.init)
             return isAllTargets || losses.contains(subject.member) || probers.contains { names.position(of: $0) != nil }
         case .serverDown where pagedNames.position(of: subject.member) != nil: return true
+        case .serverDown where foreignNames.position(of: subject.member) != nil: return false
         default: return names.position(of: subject.member) != nil
         }
     }

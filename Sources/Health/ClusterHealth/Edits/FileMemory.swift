@@ -209,27 +209,17 @@ public struct FileMemory: Codable, Equatable, Sendable {
 }
 
 extension TargetSet {
-    /// The added names that take the place of a removed target, sorted. They have its probe, or differ from it only in a secret.
+    /// The added names that continue a removed target, sorted.
     fileprivate func newNames(among pairs: [TargetPair]) -> [String] {
-        let removed: [Target] = pairs.compactMap(\.active)
         let added: [Target] = pairs.compactMap(\.written)
-        let leaving: [TargetID] = zip(rows, targets).filter { removed.position(of: $0.1.name, by: \.name) != nil }.map(\.0.id)
-        let heirs: [TargetSetChange.Heir] = heirs(of: leaving, among: added)
-        let probes: ProbeIndex = ProbeIndex(removed, ignoresChecks: true)
-        var left: [Int] = probes.groupSizes
-        return added.indices.filter { index in
-            guard let group = probes.group(of: added[index]), left[group] > 0 else {
-                return heirs.position(of: index, by: \.index) != nil
-            }
-            left[group] -= 1
-            return true
-        }.map { added[$0].name }
+        let predecessors: [Int?] = Lineage.pair(
+            pairs.compactMap(\.active).map(Lineage.Entry.init(listed:)), added.map(Lineage.Entry.init(listed:)))
+        return zip(added, predecessors).filter { $0.1 != nil }.map(\.0.name)
     }
 
     /// How many IDs the leader hands out when `list` becomes active.
     fileprivate func newRows(for list: TargetList) -> Int {
-        list.targets.count
-            - targets.count { own in list.targets.position(of: own.name, by: \.name).map { list.targets[$0].keepsRow(as: own) } == true }
+        zip(list.targets, predecessors(of: list)).count { target, former in former.map { targets[$0].keepsRow(as: target) } != true }
     }
 
     /// How many targets there are, including the imported ones, once `list` is active.

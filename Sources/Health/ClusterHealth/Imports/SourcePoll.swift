@@ -60,7 +60,7 @@ public struct SourceReport: Equatable, Sendable {
         case .listed(let list) where list.targets.isEmpty: failure = "it lists no targets to import"
         case .listed(let list) where !list.isWithinLimits:
             failure = "its list exceeds \(TargetList.maximumTargets) targets or \(TargetList.maximumBytes) bytes of text"
-        case .listed(let list): compare(list, with: targetSet, members)
+        case .listed(let list): compare(list, with: targetSet, members, isPartial: poll.isPartial)
         }
         if poll.isPartial {
             missing = []
@@ -68,28 +68,37 @@ public struct SourceReport: Equatable, Sendable {
         }
     }
 
-    private mutating func compare(_ list: TargetList, with targetSet: TargetSet, _ members: Membership?) {
+    private mutating func compare(_ list: TargetList, with targetSet: TargetSet, _ members: Membership?, isPartial: Bool) {
         let bit = targetSet.source(named: source)?.bit ?? 0
-        let rule = ImportRule(targetSet, members: members, bit: bit)
+        var rule = ImportRule(targetSet, members: members, bit: bit)
         var isListed = targetSet.rows.map { _ in false }
         var changed: [Target] = []
-        for var target in list.targets {
-            var relation = rule.relation(for: target)
-            if relation == .nameTaken {
-                target.name += "@" + target.source
-                if !list.contains(target.name) { relation = rule.relation(for: target) }
-            }
-            switch relation {
-            case .nameTaken: skipped += 1
+        var new: [Target] = []
+        for entry in list.targets {
+            switch rule.relation(for: entry) {
             case .inFiles: break
-            case .new: changed.append(target)
-            case .replaces(let position):
+            case .new: new.append(entry)
+            case .known(let position, let update):
                 isListed[position] = true
-                changed.append(target)
-            case .known(let position, let isUpdate):
-                isListed[position] = true
-                if isUpdate || targetSet.rows[position].listing.current & bit == 0 { changed.append(target) }
+                guard update != nil || targetSet.rows[position].listing.current & bit == 0 else { continue }
+                var named: Target = entry
+                named.name = targetSet.targets[position].name
+                changed.append(named)
             }
+        }
+        // The leader decides the names. These only propose which entry is the first, and keep the report's names distinct.
+        for var entry in new {
+            let owner: String = entry.owner
+            func isLeaving(_ position: Int) -> Bool {
+                let isLacking: Bool = !isListed[position] && targetSet.rows[position].listing.sources == bit && bit != 0
+                return isLacking && (!isPartial || targetSet.targets[position].owner == owner)
+            }
+            guard let name = rule.takeName(for: entry, mayBePlain: entry.name == entry.unqualifiedName, isLeaving: isLeaving) else {
+                skipped += 1
+                continue
+            }
+            entry.name = name
+            changed.append(entry)
         }
         listed = TargetList(changed)
         let absent = targetSet.rows.indices.filter { !isListed[$0] && targetSet.rows[$0].listing.sources & bit != 0 }

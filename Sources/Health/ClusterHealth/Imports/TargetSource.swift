@@ -72,11 +72,5 @@ extension TargetSet {
         return (listed, rows.count { $0.listing.sources & source.bit != 0 } - listed)
     }
 
-    /// The targets that some source lists at present, but not the source with this name.
-    public func targets(importedWithout name: String) -> [Target] {
-        let bit: UInt8 = source(named: name)?.bit ?? 0
-        return rows.indices.filter { rows[$0].listing.current != 0 && rows[$0].listing.current & bit == 0 }.map { targets[$0] }
-    }
-
     func source(named name: String) -> TargetSource? { sources.first { $0.name == name } }
 }

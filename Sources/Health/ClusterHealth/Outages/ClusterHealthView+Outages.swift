@@ -54,6 +54,7 @@ extension ClusterHealthView {
         let due: OpenOutages? = takeDueOutages(outages, isForced: haveTargetsChanged || !outages.responded.isEmpty, at: time)
         var open: OpenOutages = due ?? OpenOutages(membersOf: self)
         open.masksPages = outages.masksPages
+        open.keepsMembers = outages.keepsMembers
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.targetSet?.change?.changesTargets == true { open.followEdit(of: targetSet, wall: round.wallTime) }
         let ownHolds: OwnHolds = outages.appliesOwnHolds ? targetSet.ownHolds : OwnHolds([])

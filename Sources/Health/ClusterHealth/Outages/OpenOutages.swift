@@ -11,6 +11,8 @@ public struct OpenOutages: Equatable, Sendable {
     private var isPartial: Bool = false
     /// The round's `OutageRound.masksPages`.
     var masksPages: Bool = false
+    /// The round's `OutageRound.keepsMembers`.
+    var keepsMembers: Bool = false
 
     public struct Item: Equatable, Sendable {
         /// The target's position in the target set.
@@ -101,6 +103,7 @@ public struct OpenOutages: Equatable, Sendable {
             members[id] = outage
         }
         var isMost: Bool?
+        var pageMembers: PageMembers?
         var rests: [(position: Int, until: UInt64)] = []
         for index in parentsFirst(in: view.targetSet) {
             let item: Item = targets[index]
@@ -114,6 +117,13 @@ public struct OpenOutages: Equatable, Sendable {
                 // first.
                 let sharesStart: Bool = isMost == true && !view.hasRecovered(targetAt: item.position, after: item.details.incident)
                 return sharesStart ? item.details.incident : item.details.since
+            }
+            if keepsMembers, item.details.page == nil, outage.page != nil {
+                let members: PageMembers = pageMembers ?? PageMembers(view)
+                pageMembers = members
+                let id: TargetID = view.targetSet.rows[item.position].id
+                let member: String = members.member(of: view.targetSet.targets[item.position], id: id, incident: outage.incident)
+                outage.page?.subject.name = member
             }
             targets[index].details = outage
             rests.append((item.position, outage == item.details ? deadlines.next : 0))
@@ -134,8 +144,8 @@ public struct OpenOutages: Equatable, Sendable {
         return all
     }
 
-    /// Updates the pages with the current labels of their targets. A renamed target's page keeps the former name, unless another target has
-    /// taken that name.
+    /// Updates the pages with the current labels of their targets. A renamed target's page keeps the former name. Only without
+    /// `keepsMembers` does it give that name up when another target takes it.
     ///
     /// - Complexity: O(targets × log renamed)
     mutating func followEdit(of targetSet: TargetSet, wall: WallTime) {
@@ -143,7 +153,8 @@ public struct OpenOutages: Equatable, Sendable {
             item.details.page.flatMap { $0.subject.name == targetSet.targets[item.position].name ? nil : $0.subject.name }
         }.sorted()
         let taken: [String] =
-            formerNames.isEmpty ? [] : targetSet.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
+            formerNames.isEmpty || keepsMembers
+            ? [] : targetSet.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
         for index in targets.indices {
             guard var page = targets[index].details.page else { continue }
             let target: Target = targetSet.targets[targets[index].position]

@@ -34,7 +34,7 @@ extension Outage {
         public internal(set) var isUnconfirmed: Bool = false
         /// Whether the outage needs no alert of its own for now. That is so while a twin has a firing alert, or while the target's parent
         /// is down and has a firing alert, is in maintenance, or is itself covered. A twin is the same target under another name (see
-        /// `Succession`). The hold restarts when this turns false.
+        /// `Lineage`). The hold restarts when this turns false.
         var isCovered: Bool = false
         /// Whether the target's parent is down, and so may be the cause. The hold restarts when the parent is no longer down.
         var isBehind: Bool = false
@@ -49,7 +49,7 @@ extension Outage {
         /// When the target counts as having recovered, as a position on the `UptimeTimeline`. If its probes keep succeeding until the
         /// verdict "up", the history records this as the end of the outage. Nil while the target fails.
         var recoveredAt: Int64?
-        /// The ID of the twin (see `Succession`) from which the target inherited this outage. It is set only if both targets were in the
+        /// The ID of the twin (see `Lineage`) from which the target inherited this outage. It is set only if both targets were in the
         /// list at the same time.
         var twin: UInt64?
 
@@ -67,7 +67,7 @@ extension Outage {
     /// A page that is due, with the values from which the labels of its alert are made.
     public struct Page: Equatable, Sendable {
         /// The target as its alert shows it. The name, the address and the `quorum_` labels are from when the page became due, and the
-        /// other labels are current. The name is updated only if another target takes the former name.
+        /// other labels are current. `PageMembers` keeps the names of two pages apart.
         public internal(set) var subject: Target
         /// The label `since`. In a mass failure it is the incident's start, so that a route that groups by `since` sends one notification
         /// for all targets.

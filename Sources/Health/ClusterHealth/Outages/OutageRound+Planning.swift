@@ -23,6 +23,7 @@ extension OutageRound {
     mutating func examine(_ chosen: [TargetID]?, after view: ClusterHealthView, reports: [TargetReport], at time: ClusterTime) -> [TargetID]
     {
         masksPages = true
+        keepsMembers = view.member(below: FeatureLevel.lineage) == nil
         guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return [] }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }

@@ -17,6 +17,8 @@ public struct OutageRound: Equatable, Sendable {
     /// Whether a page that becomes due stores its address masked, and an open page keeps a label in which only a mask changes. It is false
     /// only in old stores.
     public var masksPages: Bool = false
+    /// Whether all members have `FeatureLevel.lineage`. An open page then keeps its name even if another target takes that name.
+    public var keepsMembers: Bool = false
     /// The targets whose `Inquiry` most probers have responded to, ascending.
     public var responded: [TargetID] = []
     /// The targets that have responded to most probers while the target's parent was down, sorted by ID.

@@ -74,37 +74,28 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// The schedule after targets were renamed. A waiting plan for a name that is gone gets the new name instead. Every running plan that
-    /// has chosen a former name also gets the new name. If the former name has an exemption, the new name gets one too.
+    /// The schedule after a change of the target set. Plans and exemptions remember targets by name.
     ///
     /// - Parameters:
-    ///   - renames: if a former name has several, a plan for it follows the first.
-    ///   - takenOver: the sorted `Takeovers.names`. They keep only what a rename gives them. If the former
-    ///     entry is deleted, so are its waiting plans.
+    ///   - moves: the plans and the exemption of the former name pass to the new one.
+    ///   - copies: the new name joins the running plans of the former one, and gets its exemption too.
+    ///   - foreign: the names that another entry gets. A plan that stays behind with one must not cover that entry, so it is then for
+    ///     `NAME#removed`, and a finding reports it.
     ///   - listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
-    func following(_ renames: [(former: String, new: String)], takenOver: [String] = [], listed: @autoclosure () -> [String])
-        -> MaintenanceSchedule
-    {
+    func following(
+        _ moves: [Inheritance.Move], copies: [Inheritance.Move], foreign: [String], listed: @autoclosure () -> [String]
+    ) -> MaintenanceSchedule {
         guard !plans.isEmpty else { return self }
-        func isTaken(_ name: String) -> Bool { takenOver.position(of: name) != nil }
-        let taken: [UInt64] = NameKey.all(of: takenOver)
-        let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new || isTaken($0.new) }.map {
-            (NameKey.of($0), NameKey.of($1))
-        }
+        let taken: [UInt64] = NameKey.all(of: moves.map(\.former) + foreign)
+        let keys: [(former: UInt64, new: UInt64)] = (moves + copies).map { (NameKey.of($0.former), NameKey.of($0.new)) }
         var present: [UInt64]?
         var next: [MaintenancePlan] = []
         for var plan in plans {
-            if case .target(let name) = plan.subject, plan.given == nil || isTaken(name) {
-                if let rename = renames.first(where: { $0.former == name && $0.new != name }) {
-                    if isTaken(name) || !listed().contains(name) { plan.subject = .target(rename.new) }
-                } else if plan.given == nil, !plan.isRecurring, isTaken(name) {
-                    continue
-                }
+            if case .target(let name) = plan.subject, taken.position(of: NameKey.of(name)) != nil {
+                plan.subject = .target(moves.first { $0.former == name }?.new ?? Self.strandedName(of: name))
             }
             let added: [UInt64] = keys.filter { plan.chosen.position(of: $0.former) != nil }.map(\.new)
-            if !added.isEmpty || !taken.isEmpty {
-                plan.chosen = NameKey.distinct(plan.chosen.filter { taken.position(of: $0) == nil } + added)
-            }
+            plan.chosen = NameKey.distinct(plan.chosen.filter { taken.position(of: $0) == nil } + added)
             if plan.chosen.count > TargetList.maximumTargets {
                 let kept: [UInt64] = present ?? NameKey.all(of: listed())
                 present = kept
@@ -118,6 +109,9 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return MaintenanceSchedule(plans: next, exemptions: exemptions.filter { taken.position(of: $0.name) == nil }).adding(
             inherited.indices.filter { $0 == 0 || inherited[$0 - 1].name != inherited[$0].name }.map { inherited[$0] })
     }
+
+    /// What a plan calls its target once another one has that name. It is shortened, so that the suffix cannot make it too long.
+    static func strandedName(of name: String) -> String { "\(name.prefix(1_000))#removed" }
 
     /// The time of the target's exemption, or nil if it has none. Plans that began at or before this time do not cover the target.
     public func exemption(of target: Target) -> WallTime? {

@@ -78,8 +78,8 @@ public struct Target: Equatable, Sendable {
         address == other.address && probe == other.probe && module == other.module && hostname == other.hostname
     }
 
-    /// Whether an edit from one target to the other keeps the row with its ID, if the name stays.
-    func keepsRow(as other: Target) -> Bool { hasSameProbe(as: other) && variant == other.variant }
+    /// Whether an edit from one target to the other keeps the row with its ID.
+    func keepsRow(as other: Target) -> Bool { name == other.name && hasSameProbe(as: other) && variant == other.variant }
 
     /// Whether the target uses only the fields that `FeatureLevel.targets` knows.
     var isOfFirstLevel: Bool {

@@ -13,6 +13,7 @@ public struct TargetRow: Equatable, Sendable {
     /// Whether too few of the target's probers vote or get a result, so that `isUp` is only the last known state.
     public internal(set) var hasNoData = false
     public internal(set) var listing = TargetListing()
+    public internal(set) var descent: Descent = Descent()
     public internal(set) var timesUp: UInt32
     public internal(set) var timesDown: UInt32
     /// The flapping score as of `changedAt`. Each change between up and down adds 1,000, and the score decays with time.
@@ -42,7 +43,7 @@ public struct TargetRow: Equatable, Sendable {
     public init(
         id: TargetID, isUp: Bool?, problem: TargetProblem?, since: ClusterTime, sinceWall: WallTime, timesUp: UInt32, timesDown: UInt32,
         changeWeight: UInt32, changedAt: ClusterTime, incident: WallTime? = nil, hasNoData: Bool = false,
-        listing: TargetListing = TargetListing()
+        listing: TargetListing = TargetListing(), descent: Descent = Descent()
     ) {
         self.id = id
         self.isUp = isUp
@@ -52,6 +53,7 @@ public struct TargetRow: Equatable, Sendable {
         self.incident = isUp == false ? incident ?? sinceWall : nil
         self.hasNoData = hasNoData
         self.listing = listing
+        self.descent = descent
         self.timesUp = timesUp
         self.timesDown = timesDown
         self.changeWeight = changeWeight

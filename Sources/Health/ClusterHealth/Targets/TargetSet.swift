@@ -241,6 +241,7 @@ public struct TargetSet: Equatable, Sendable {
     private mutating func apply(
         _ change: TargetSetChange, at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
     ) -> [TargetSetEvent] {
+        let descents: [Descent] = change.removed.isEmpty && change.added.isEmpty ? [] : self.descents(after: change)
         let former = remove(change.removed, &checksum)
         for relabelled in change.relabelled {
             guard let position = position(of: relabelled.target) else { continue }
@@ -264,6 +265,7 @@ public struct TargetSet: Equatable, Sendable {
             targets.append(target)
             target.add(to: &checksum)
         }
+        for (position, descent) in zip(rows.indices, descents) { rows[position].descent = descent }
         if !change.maintained.isEmpty {
             let changed = change.maintained.map(\.target).sorted()
             maintained.removeAll { changed.position(of: $0.target) != nil || !($0.maintenance?.holds(at: time) ?? false) }
@@ -307,8 +309,8 @@ public struct TargetSet: Equatable, Sendable {
         }
     }
 
-    /// What a removed target passes on to an added target with the same name. For example, a target that moves to another address stays in
-    /// maintenance.
+    /// What a removed target passes on to an added target with the same name: the counters of its series, and its maintenance unless the
+    /// change says otherwise.
     private typealias Former = (name: String, row: TargetRow, maintenance: Membership.Maintenance?)
 
     /// - Returns: the removed targets, sorted by name.

@@ -68,8 +68,10 @@ public enum TargetSetRefusal: Error, Equatable, Sendable {
 
 extension TargetSet {
     /// Translates a command into a change of this target set. Returns nil if nothing needs to change.
+    ///
+    /// `ClusterHealthView.change(for:members:at:wallTime:)` adds what the targets inherit.
     public func change(
-        for command: TargetSetCommand, members: Membership?, at time: ClusterTime, wallTime: WallTime
+        for command: TargetSetCommand, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime
     ) throws(TargetSetRefusal) -> TargetSetChange? {
         switch command {
         case .apply(let wanted, let node):
@@ -88,7 +90,7 @@ extension TargetSet {
             change.file = TargetSetChange.File(node: node, digest: digest)
             return change
         case .edit(let edit): return try change(for: edit, members, wallTime)
-        case .poll(let report): return try change(for: report, members: members, at: time, wallTime: wallTime)
+        case .poll(let report): return try change(for: report, members: members, history: history, at: time, wallTime: wallTime)
         case .dropSource(let name): return try change(dropping: name)
         case .maintain(let names, let maintenance):
             guard let first = names.first else { return nil }
@@ -177,21 +179,16 @@ extension TargetSet {
         for member in members?.members ?? [] where wanted.contains(member.name) { throw .nameOfMember(member.name) }
         var change = TargetSetChange()
         change.list = TargetSetChange.ListMark(digest: wanted.digest, source: source, isByHand: isByHand, wallTime: wallTime)
-        let known = positionsByName
-        var isWanted = rows.map(\.isImported)
-        var next = 0
-        for target in wanted.targets {
-            while next < known.count, targets[known[next]].name < target.name { next += 1 }
-            guard next < known.count, targets[known[next]].name == target.name else {
-                change.added.append(target)
+        var isWanted: [Bool] = zip(rows, targets).map { $0.isImported && !wanted.contains($1.name) }
+        for (target, predecessor) in zip(wanted.targets, predecessors(of: wanted)) {
+            guard let position = predecessor, targets[position].keepsRow(as: target) else {
+                change.add(target, after: predecessor.map { rows[$0].id })
                 continue
             }
-            let former = targets[known[next]]
-            let row = rows[known[next]]
-            isWanted[known[next]] = former.keepsRow(as: target)
-            if !isWanted[known[next]] {
-                change.added.append(target)
-            } else if max(requiredLevel, wanted.requiredLevel) >= FeatureLevel.modules {
+            let former = targets[position]
+            let row = rows[position]
+            isWanted[position] = true
+            if max(requiredLevel, wanted.requiredLevel) >= FeatureLevel.modules {
                 if former != target { change.updated.append(TargetSetChange.Updated(id: row.id, target: target)) }
                 change.set(TargetListing(), of: row)
             } else if former.labels != target.labels {
@@ -204,7 +201,7 @@ extension TargetSet {
         change.updated.sort { $0.id < $1.id }
         change.listings.sort { $0.target < $1.target }
         change.relabelled.sort { $0.target < $1.target }
-        change.heirs = heirs(of: change.removed, among: change.added)
+        addTwins(to: &change)
         return change
     }
 }

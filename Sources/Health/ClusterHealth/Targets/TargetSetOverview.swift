@@ -1,10 +1,8 @@
-import Diagnostics
-
 /// The states of all targets at one moment, with counting and filtering.
 ///
 ///     let overview = TargetSetOverview(view.targetSet, at: time)
 ///     overview.count(.down)
-///     overview.positions(matching: TargetFilter(states: [.down], text: "db"))
+///     overview.positions(matching: TargetFilter(states: [.down]))
 public struct TargetSetOverview: Sendable {
     public let targetSet: TargetSet
     /// The state of each target, at the position of its row.
@@ -85,7 +83,7 @@ public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
     }
 }
 
-/// Selects targets by state, text and labels, for an operator's search.
+/// Selects targets by state and labels.
 public struct TargetFilter: Equatable, Sendable {
     /// The states that match. If this is empty and `takesWarnings` is false, every state matches.
     public var states: [TargetState]
@@ -93,43 +91,14 @@ public struct TargetFilter: Equatable, Sendable {
     public var takesWarnings: Bool = false
     /// The labels that a target must have, with the rules of `TargetSelector`.
     public var labels: [Target.Label]
-    /// The search words, in lower case.
-    private var words: [[UInt8]]
 
-    /// - Parameter text: words that must each occur in a target's name, address or label values. The search ignores the case of ASCII
-    ///   letters.
-    public init(states: [TargetState] = [], text: String = "", labels: [Target.Label] = []) {
+    public init(states: [TargetState] = [], labels: [Target.Label] = []) {
         self.states = states
         self.labels = labels
-        words = Redaction.text(text).split(separator: " ").map { $0.utf8.map(lowercase) }
     }
 
     func matches(_ target: Target, _ state: TargetState, _ warnings: TargetWarnings) -> Bool {
         guard (takesWarnings ? !warnings.isEmpty : states.isEmpty) || states.contains(state) else { return false }
-        guard TargetSelector(labels).matches(target) else { return false }
-        guard !words.isEmpty else { return true }
-        // Search only what is published. Otherwise any client could find out a token, letter by letter.
-        let shown: PublishedTarget = PublishedTarget(target)
-        return words.allSatisfy { word in
-            shown.name.contains(lowercase: word) || shown.address.contains(lowercase: word)
-                || shown.labels.contains { $0.value.contains(lowercase: word) }
-        }
-    }
-}
-
-@inline(__always)
-private func lowercase(_ byte: UInt8) -> UInt8 { (0x41...0x5A).contains(byte) ? byte | 0x20 : byte }
-
-extension String {
-    /// A case-insensitive search for ASCII letters only. It is faster than `contains`, which compares Unicode characters.
-    fileprivate func contains(lowercase word: [UInt8]) -> Bool {
-        let bytes = utf8.span
-        guard bytes.count >= word.count else { return false }
-        for start in 0...bytes.count - word.count {
-            var length = 0
-            while length < word.count, ClusterHealth.lowercase(bytes[start + length]) == word[length] { length += 1 }
-            if length == word.count { return true }
-        }
-        return false
+        return TargetSelector(labels).matches(target)
     }
 }

@@ -76,9 +76,11 @@ public struct TargetSetChange: Equatable, Sendable {
     public var schedule: MaintenanceSchedule?
     /// The new notices, or nil if they do not change.
     public var notices: Notices?
-    /// The added targets that continue another target although their probes may differ, in the order of `added`. A replica that ignores
-    /// them has less history, and fetches the history of another replica.
+    /// The added targets that have a predecessor in the `Lineage`, in the order of `added`. A predecessor that stays is a twin.
     public var heirs: [Heir] = []
+    /// Whether `heirs` is the whole lineage. The leader says so only if all members have `FeatureLevel.lineage`. Otherwise each replica
+    /// guesses the rest, as `UnpairedEntries.swift` describes.
+    public var isPaired: Bool = false
 
     public var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
 
@@ -162,4 +164,11 @@ public struct TargetSetChange: Equatable, Sendable {
     }
 
     public init() {}
+
+    func predecessor(ofAdded index: Int) -> TargetID? { heirs.position(of: index, by: \.index).map { heirs[$0].predecessor } }
+
+    mutating func add(_ target: Target, after predecessor: TargetID?) {
+        if let predecessor { heirs.append(Heir(index: added.count, predecessor: predecessor)) }
+        added.append(target)
+    }
 }

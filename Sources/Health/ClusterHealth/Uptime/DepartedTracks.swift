@@ -10,6 +10,9 @@ struct DepartedTracks: Equatable, Sendable {
         var track: UptimeTrack
         var maintenance: Membership.Maintenance?
 
+        /// The `Target.ownerKey` of the removed target, if it is known. A departed track needs no ID, so the key is stored in its place.
+        var ownerKey: UInt64? { track.id >> 63 == 1 ? track.id : nil }
+
         fileprivate var lifetime: Int64 { track.spans.end - track.spans.start }
 
         fileprivate func isKept(at now: Int64) -> Bool { now - track.spans.end <= UptimeWindow.month.milliseconds }
@@ -56,13 +59,15 @@ struct DepartedTracks: Equatable, Sendable {
 
     mutating func updateTracks(_ change: (inout UptimeTrack) -> Void) { for index in entries.indices { change(&entries[index].track) } }
 
-    /// Adds the tracks in `leaving`. Drops the entries that have expired, and the entries whose name checksum is in `arrived`, because
-    /// those names are in use again.
+    /// Adds the tracks in `leaving`, which replace older ones of their names. Drops the entries that have expired, and the entries whose
+    /// name checksum is in `arrived`, because those names are in use again.
     ///
     /// - Complexity: O(n log n)
     mutating func update(adding leaving: [Entry], arrived: [UInt64], now: Int64) {
         guard !entries.isEmpty || !leaving.isEmpty else { return }
         let names = arrived.sorted()
+        let replaced: [UInt64] = leaving.filter { $0.ownerKey != nil }.map(\.track.nameChecksum).sorted()
+        entries.removeAll { replaced.position(of: $0.track.nameChecksum) != nil }
         entries = (entries + leaving).filter { $0.isKept(at: now) && names.position(of: $0.track.nameChecksum) == nil }
         if entries.count > DepartedTracks.maximumCount {
             let lifetimes = entries.map(\.lifetime).sorted(by: >)

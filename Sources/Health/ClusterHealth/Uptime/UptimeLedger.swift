@@ -61,9 +61,9 @@ public struct UptimeLedger: Equatable, Sendable {
 
     var coverage: UInt64 { tracks.reduce(departed.coverage) { $0 &+ UInt64(timeline.now - $1.spans.start) } }
 
-    /// The maintenance that the target with this name was in when it was removed.
-    func maintenance(ofDeparted name: String) -> Membership.Maintenance? {
-        departed.entry(named: UptimeLedger.keys(of: name), now: timeline.now)?.maintenance
+    /// What is left of the removed target that had this name.
+    func departedEntry(named name: String) -> DepartedTracks.Entry? {
+        departed.isEmpty ? nil : departed.entry(named: UptimeLedger.keys(of: name), now: timeline.now)
     }
 
     /// Records the states after a round.
@@ -92,7 +92,9 @@ public struct UptimeLedger: Equatable, Sendable {
                 var track = track
                 track.enter(.noData, isUp: nil, reason: "", on: timeline, wall: wall)
                 compact(&track, on: timeline)
-                return DepartedTracks.Entry(track: track, maintenance: succession.maintenance(ofRemoved: track.id))
+                let removed: Succession.Removed? = succession.removed(track.id)
+                if succession.isPaired, let removed { track.id = removed.ownerKey }
+                return DepartedTracks.Entry(track: track, maintenance: removed?.maintenance)
             }
             departed.update(adding: leaving, arrived: arrived, now: timeline.now)
         }
@@ -108,15 +110,16 @@ public struct UptimeLedger: Equatable, Sendable {
         open = tracks.indices.filter { tracks[$0].hasOutage }
     }
 
-    /// Rebuilds `tracks` with one track for each of `readings`. A known ID keeps its track. A new ID continues the track of a predecessor,
-    /// such as a removed target with the same name, or else gets an empty track.
+    /// Rebuilds `tracks` with one track for each of `readings`. A known ID keeps its track. A new ID continues the track of its
+    /// predecessor, or that of its name in `departed`, or else gets an empty track. For nodes and in an entry that is not paired, a removed
+    /// namesake comes before the predecessor.
     ///
-    /// - Returns: the tracks whose IDs are not in `readings`, and the result of `keys(of:)` for the name of each new ID.
+    /// - Returns: the tracks that depart, and the result of `keys(of:)` for each name that leaves `departed`.
     private mutating func match(
         _ readings: [Reading], _ succession: Succession, at time: ClusterTime, name: (Int) -> String
     ) -> (gone: [UptimeTrack], arrived: [UInt64]) {
         var gone: [UptimeTrack] = tracks.filter { readings.position(of: $0.id, by: \.id) == nil }
-        for index in gone.indices { gone[index].nameChecksum = succession.nameKey(ofRemoved: gone[index].id) ?? gone[index].nameChecksum }
+        for index in gone.indices { gone[index].nameChecksum = succession.removed(gone[index].id)?.nameKey ?? gone[index].nameChecksum }
         gone.sort { $0.nameChecksum < $1.nameChecksum }
         var arrived: [UInt64] = []
         var moves: [(former: UInt64, new: UInt64)] = []
@@ -125,10 +128,14 @@ public struct UptimeLedger: Equatable, Sendable {
             if let own = tracks.position(of: reading.id, by: \.id) { return tracks[own] }
             let checksum: UInt64 = UptimeLedger.checksum(of: name(index))
             let keys: [UInt64] = UptimeLedger.keys(of: name(index))
-            arrived += keys
-            let twin = succession.twin(of: reading.id).flatMap { tracks.position(of: $0, by: \.id) }.map { tracks[$0] }
-            let moved: Int? = keys.compactMap { gone.position(of: $0, by: \.nameChecksum) }.first
-            let former = moved.map { gone[$0] } ?? predecessor(named: keys, or: twin)
+            let twin = succession.predecessor(of: reading.id).flatMap { tracks.position(of: $0, by: \.id) }.map { tracks[$0] }
+            let moved: UptimeTrack? =
+                succession.isPaired
+                ? twin.flatMap { succession.removed($0.id) == nil ? nil : $0 }
+                : keys.compactMap { gone.position(of: $0, by: \.nameChecksum) }.first.map { gone[$0] }
+            // If an entry only takes over the name of a deleted one, the deleted one may still return to its history.
+            if moved == nil || !succession.isPaired { arrived += keys }
+            let former = moved ?? predecessor(named: keys, or: twin)
             guard var track = former else { return UptimeTrack(id: reading.id, nameChecksum: checksum, at: timeline.now) }
             if moved != nil {
                 moves.append((track.id, reading.id))
@@ -142,13 +149,13 @@ public struct UptimeLedger: Equatable, Sendable {
             return track
         }
         // The sort is stable, so `moves` stay ahead of `renames`. If a removed target has both kinds of successor, its page therefore goes
-        // to the new target with the same name, not to its twin (see `Succession`).
+        // to the new target with the same name, not to its twin.
         handOnPages(of: &gone, successors: (moves + renames).sorted { $0.former < $1.former }, at: time)
-        return (gone, arrived)
+        let continued: [UInt64] = succession.isPaired ? moves.map(\.former).sorted() : []
+        return (gone.filter { continued.position(of: $0.id) == nil }, arrived)
     }
 
-    /// Chooses whose history a new target continues: a removed target with the same name, or the new target's twin. A twin is a target with
-    /// the same address and probe settings (see `Succession`).
+    /// Chooses whose history a new target continues: a removed target with the same name, or the new target's twin.
     ///
     /// The twin's history wins if it reaches back at least as far, because it also covers the time in which no target had this name. Both
     /// candidates exist when a target is renamed, and later renamed back.

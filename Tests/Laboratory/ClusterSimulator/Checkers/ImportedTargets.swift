@@ -43,6 +43,9 @@ struct ImportedTargets {
     {
         guard row.isImported else { return change.list != nil }
         if change.added.contains(where: { $0.name == target.name }) { return true }
+        // The same server may go on with another `@JOB`, or without one.
+        let heir = Inheritance(targetSet, change).continued.first { $0.former == target.name }?.new
+        if heir?.prefix(while: { $0 != "@" }) == target.name.prefix(while: { $0 != "@" }) { return true }
         let owner = targetSet.sources.first { row.listing.sources == 1 << $0.slot }
         if let dropped = change.droppedSource { return owner?.name == dropped }
         guard let owner, owner.name == change.source?.name, let since = row.listing.missingSince else { return false }
