@@ -165,7 +165,8 @@ extension MaintenanceCommand {
         let zone: ZoneRules = zone ?? .utc
         let rows: [[String]] = planned.map { plan in
             let length: String = Words.span(seconds: Double(plan.end.milliseconds - plan.start.milliseconds) / 1_000)
-            let reason: String = plan.reason + (plan.isRecurring ? " (recurring)" : "") + (plan.hasBegun ? " (has begun)" : "")
+            let state: String = plan.hasNoTarget == true ? " (matches no target)" : plan.hasBegun ? " (has begun)" : ""
+            let reason: String = plan.reason + (plan.isRecurring ? " (recurring)" : "") + state
             return [plan.title, zone.text(of: plan.start.milliseconds / 1_000), length, reason].map(\.printable)
         }
         return rows.isEmpty ? [] : TextColumns.lines([["PLANNED", "START", "FOR", "REASON"]] + rows)

@@ -78,6 +78,19 @@ package struct TargetAudit {
         return names.isEmpty ? nil : Finding(.secretPublished, count: names.count, names: names)
     }
 
+    /// Returns a finding about the operators' plans that cover no target.
+    package static func strandedPlans(in targetSet: TargetSet) -> Finding? {
+        let subjects: [String] = targetSet.strandedPlans.compactMap { (plan: MaintenancePlan) -> String? in
+            switch plan.subject {
+            case .member: nil
+            case .target(let name): name.published
+            case .labels(let labels): Documents.title(of: labels)
+            }
+        }
+        let names: [String] = Set(subjects).sorted()
+        return names.isEmpty ? nil : Finding(.planWithoutTarget, count: names.count, names: names)
+    }
+
     /// The findings about the targets that could not be probed if the list were active.
     package var forecast: [Finding?] {
         let own: [String] = modules.obstacles(for: targets, local: false)

@@ -57,6 +57,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case secretPublished = "secret_published"
     case importIncomplete = "import_incomplete"
     case windowIgnored = "window_ignored"
+    case planWithoutTarget = "plan_without_target"
     case listDiffers = "list_differs"
     case listSuperseded = "list_superseded"
     case connectionTableSmall = "connection_table_small"
@@ -323,6 +324,13 @@ extension Finding {
         case .windowIgnored:
             FindingRow(
                 scope: .cluster, title: "A maintenance window has no effect.", inquiry: askFirstName, holdSeconds: 900, isAboutFiles: true)
+        case .planWithoutTarget:
+            // The usual hold keeps a target that is away for a few polls, or between two edits, from raising the alert.
+            FindingRow(
+                scope: .cluster, title: "The planned maintenance of \(someTargets) matches no target.",
+                advice: "Plan the work again for the present target. Cancel a plan with 'quorum-exporter maintenance off --planned "
+                    + "NAME', or a plan by labels with 'maintenance off --label'.",
+                inquiry: "The plan matches no target.", postedFrom: FeatureLevel.lineage, lingeringSeconds: 60)
         case .labelsWaiting:
             FindingRow(
                 scope: .cluster, title: "Labels such as \(Words.list(names)) have no effect yet.",

@@ -13,11 +13,14 @@ public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     /// Whether this is an occurrence of a window in `--maintenance.file`.
     public var isRecurring: Bool
     public var hasBegun: Bool = false
+    /// True for an operator's plan that covers no target, and otherwise nil.
+    public var hasNoTarget: Bool?
 
     enum CodingKeys: String, CodingKey {
         case member, target, labels, title, start, end, reason
         case isRecurring = "recurring"
         case hasBegun = "begun"
+        case hasNoTarget = "no_target"
     }
 
     public init(title: String, start: Timestamp, end: Timestamp, reason: String, isRecurring: Bool) {

@@ -20,12 +20,14 @@ extension Documents {
         var item: PlannedMaintenanceDocument = PlannedMaintenanceDocument(
             title: "", start: timestamp(plan.start), end: timestamp(plan.end), reason: plan.reason, isRecurring: plan.isRecurring)
         item.hasBegun = plan.given != nil
+        if view.targetSet.isStranded(plan) { item.hasNoTarget = true }
         switch plan.subject {
         case .member(let id):
             item.title = view.membership?.member(id)?.name ?? id.description
             item.member = item.title
         case .target(let name):
-            let published: String = view.targetSet.targets.first(where: plan.covers)?.name ?? name.published
+            let namesake: Target? = view.targetSet.targets.first { $0.name == name }
+            let published: String = (namesake ?? view.targetSet.targets.first(where: plan.covers))?.name ?? name.published
             item.title = reader.titles(of: view.targetSet).title(of: published)
             item.target = published
         case .labels(let labels):

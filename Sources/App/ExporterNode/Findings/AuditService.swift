@@ -25,15 +25,15 @@ struct AuditService: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var inputs: ([Target], [Int], [String], Bool?) = ([], [], [], nil)
+            var inputs: ([Target], [Int], [String], Bool?, [MaintenancePlan]) = ([], [], [], nil, [])
             var found: [Finding?] = []
             await repeatUntilCancelled(pause: Self.interval) {
                 let snapshot: ReplicaSnapshot = driver.snapshot
                 let former: [Finding?] = found
                 if case let view = snapshot.view, snapshot.caughtUp {
-                    let now: ([Target], [Int], [String], Bool?) = (
+                    let now: ([Target], [Int], [String], Bool?, [MaintenancePlan]) = (
                         view.targetSet.targets, [modules.readings, windows.readings], view.membership?.voterNames ?? [],
-                        view.targetSet.list?.isByHand
+                        view.targetSet.list?.isByHand, view.targetSet.schedule.plans
                     )
                     // This comparison is usually cheap, because arrays that share their storage compare in constant time.
                     if now != inputs { found = audit(view) }
@@ -52,6 +52,7 @@ struct AuditService: Service {
         return audit.findings(unread: view.targetSet.list?.isByHand == true ? view.targetSet.listedTargets : []) + [
             TargetAudit.brokenDependencies(among: targets),
             TargetAudit.publishedSecrets(among: view.targetSet.listedTargets),
+            TargetAudit.strandedPlans(in: view.targetSet),
             Finding(.windowIgnored, lines: windows.content?.unmatched(among: targets) ?? [], names: [findings.member]),
             Finding(.advice, lines: targets.strangeProbers(besides: view.membership?.voterNames ?? [])),
         ]

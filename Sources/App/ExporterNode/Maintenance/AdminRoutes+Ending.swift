@@ -4,19 +4,26 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import ViewDocuments
+import WatchList
 import WireFormat
 
 extension AdminRoutes {
     /// Asks the leader to end a running maintenance or, with `onlyPlans`, to cancel the plans that have not begun.
     /// This node uses its own view only to resolve names and to word the response.
     func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
+        if let plan = strandedPlan(of: request, onlyPlans: onlyPlans) {
+            if case .target(let name) = plan.subject { CommandEvents.affects([name.published]) }
+            let outcome: OperatorOutcome = await end(plan.subject, onlyPlans: plan.given == nil, within: budget(of: request))
+            guard case .ended(_, let summary) = outcome else { return try respond(outcome, done: "") }
+            return try respond(outcome, done: Self.words(summary, "1 target"))
+        }
         // The names are resolved before the command changes the view. An unknown one is an error only if the leader refuses too.
         let found: Result<Maintained, HTTPError> = Result { () throws(HTTPError) in try maintained(request) }
         let subject: MaintenancePlan.Subject
         do {
             subject = if let labels = labels(of: request) { .labels(labels) } else { try found.get().planSubject }
         } catch {
-            // Pass an unknown name on to the leader. The target may be new, or may have been removed since its maintenance was planned.
+            // Pass an unknown name on to the leader. The target may be so new that this node does not know it yet.
             guard error.status == 409, let name = request.queryValue("member") else { throw error }
             subject = .target(name)
             // The leader compares only checksums, so it would take an unlisted URL for a listed one with the same checksum.
@@ -34,6 +41,13 @@ extension AdminRoutes {
             throw HTTPError(409, "refused", verbatim: reason + whose + hint(about: chosen))
         case .done, .unavailable, .unknown: return try respond(outcome, done: "")
         }
+    }
+
+    /// The plan without a target that the request cancels. Its name counts first, because that name may now be the title or the address of
+    /// another target. `--planned` also cancels such a plan after it has begun, because it keeps nothing in maintenance.
+    private func strandedPlan(of request: WebRequest, onlyPlans: Bool) -> MaintenancePlan? {
+        guard request.queryValue("label") == nil, let name = request.queryValue("member") else { return nil }
+        return driver.snapshot.view.targetSet.strandedPlans(named: name).first { onlyPlans || $0.given != nil }
     }
 
     private func end(_ subject: MaintenancePlan.Subject, onlyPlans: Bool, within budget: Duration) async -> OperatorOutcome {

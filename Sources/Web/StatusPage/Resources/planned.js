@@ -16,7 +16,8 @@ function showPlanned({ planned_maintenance: plans = [] }, now) {
   patch($("plans"), soonest(plans).map(plan => {
     const name = plan.member || plan.target;
     return el("li", "",
-      name ? Object.assign(el("a", "", plan.title), { href: targetAddress(name) }) : el("span", "", plan.title),
-      el("span", "quiet", plannedTime(plan, now)), el("span", "what", plan.reason + (plan.recurring ? " (recurring)" : "")));
+      name && !plan.no_target ? Object.assign(el("a", "", plan.title), { href: targetAddress(name) }) : el("span", "", plan.title),
+      el("span", "quiet", plan.no_target ? "matches no target" : plannedTime(plan, now)),
+      el("span", "what", plan.reason + (plan.recurring ? " (recurring)" : "")));
   }));
 }
