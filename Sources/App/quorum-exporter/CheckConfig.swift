@@ -21,8 +21,9 @@ struct CheckConfig: ParsableCommand {
 
             If it finds errors, it prints them all and exits with 2. It does not check whether the ports are free, and can be used \
             beside a running node.
-            With --strict, it also exits with 2 when something in these files has no effect. Advice never changes the exit status. On a \
-            machine that is not a node, --strict ignores what only a node would have, such as addresses, certificates and password files.
+            With --strict, it also exits with 2 when something in these files has no effect, or when a window or a parent uses a name that \
+            several owners share. Other advice never changes the exit status. On a machine that is not a node, --strict ignores what \
+            only a node would have, such as addresses, certificates and password files.
             """)
 
     @Argument(

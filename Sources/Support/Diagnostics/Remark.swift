@@ -10,7 +10,8 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
     public enum Level: CaseIterable, Sendable {
         /// The input looks wrong, but may be deliberate.
         case advice
-        /// Advice about an entry that has no effect. Only `check-config --strict` treats it as a failure.
+        /// Advice about an entry that has no effect, or whose effect depends on the order of a file. Only `check-config --strict` treats it
+        /// as a failure.
         case ineffective
         /// An error, or the loss of a target or a check. Users are notified of such a remark.
         case finding

@@ -60,6 +60,25 @@ def test_advice_is_listed_and_passes(check, targets, words):
     assert status == 0 and [one for one in output["findings"] if one["kind"] == "advice" and words in one["text"]]
 
 
+@pytest.mark.parametrize("user", ["window", "parent"])
+@pytest.mark.parametrize(("name", "labels", "status"), [
+    ("db:1", ["team: lab", "team: shop"], 2),
+    ("db:1", ["team: lab", "team: shop, module: icmp"], 2),
+    ("db:1", ["team: lab", "team: lab, module: icmp"], 0),
+    ("lab", ["team: lab, member: lab", "team: shop, member: shop"], 0),
+])
+def test_a_name_that_several_owners_share_fails_only_with_the_flag(check, tmp_path, user, name, labels, status):
+    targets, flags = "".join(group(one, "db:1") for one in labels), []
+    if user == "parent":
+        targets += group(f"quorum_depends_on: '{name}'")
+    else:
+        (tmp_path / "own.yml").write_text(WINDOW.replace("team: nobody", f"member: '{name}'"))
+        flags = ["--maintenance.file=own.yml"]
+    found, output = check(targets, "--strict", *flags)
+    assert (check(targets, *flags)[0], found) == (0, status)
+    assert ["its own label member" in error for error in output["errors"]] == ([True] if status else [])
+
+
 @pytest.mark.parametrize(("options", "status", "words"), [
     ("http: {valid_http_versions: [HTTP/2]}", 2, "no response matches"),
     ("tcp: {tls: true}", 2, "another prober"),

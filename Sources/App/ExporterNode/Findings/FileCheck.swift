@@ -1,4 +1,5 @@
 import ClusterHealth
+import Diagnostics
 import ExporterConfiguration
 import Findings
 import MaintenanceCalendar
@@ -29,6 +30,8 @@ struct FileCheck {
             let all: [Target]? = configuration.prometheus.servers.isEmpty ? targets : nil
             planned = windows.summary(targets: all)
             found += [Finding(.windowIgnored, lines: all.map(windows.unmatched) ?? []), Finding(.advice, remarks: windows.remarks)]
+            let shared: SharedNames = SharedNames(targets ?? [])
+            failStrictCheck(windows.windows.compactMap { shared.problem(ofWindow: $0.reason, labels: $0.labels) })
         } catch {
             found.append(Finding(.maintenanceFileRefused, remarks: error.remarks))
         }
@@ -52,12 +55,18 @@ struct FileCheck {
             targets = loaded.list.targets
             found += loaded.findings(of: "")
             if !imports { found.append(TargetAudit.brokenDependencies(among: loaded.list.targets)) }
+            failStrictCheck(SharedNames(loaded.list.targets).parentProblems)
             guard let modules else { return }
             let audit: TargetAudit = TargetAudit(targets: loaded.list.targets, modules: modules, thresholds: thresholds)
             found += audit.forecast + audit.findings()
         } catch {
             found.append(Finding(.listRefused, remarks: error.remarks))
         }
+    }
+
+    /// Adds advice for which `--strict` fails. A running node does not report it, because the files work until somebody edits them.
+    private mutating func failStrictCheck(_ lines: [String]) {
+        found.append(Finding(.advice, remarks: lines.map { Remark(.ineffective, $0) }))
     }
 }
 
