@@ -114,8 +114,9 @@ extension AdminRoutes {
         let titles: TargetTitles = reader.titles(of: targetSet)
         let meant: [Int] = titles.positions(meantBy: name, in: view, comparesSecrets: true)
         if meant.count == 1 { return .targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]]) }
-        let message =
-            titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
+        let unknown: String =
+            name.contains("://") ? "no target has this URL" : refusal.document.message + "; no target has this name either"
+        let message: String = titles.ambiguity(of: name, meant) ?? unknown + "; " + titles.advice(for: name)
         throw HTTPError(refusal.status, refusal.document.error, verbatim: message)
     }
 
